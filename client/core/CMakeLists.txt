@@ -4,4 +4,4 @@ sluice_library(sluice_client DEPENDS sluice_headers PRIVATE sluice_native sluice
        producer
        "worker/held_job.cc worker/job*.cc worker/leases.cc worker/node_session.cc"
        "subscriber/subscriber_*.cc subscriber/delivery_check.cc subscriber/inbox.cc subscriber/poller*.cc subscriber/decode.cc subscriber/dispatcher.cc"
-  PLAIN "platform/admin*.cc")
+  PLAIN "platform/admin*.cc" objects)

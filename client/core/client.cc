@@ -3,6 +3,7 @@
 
 #include "client/core/key_value/view.h"
 #include "client/core/no_handle.h"
+#include "client/core/objects/bucket_handles.h"
 #include "client/core/platform/admin.h"
 #include "client/core/platform/config.h"
 #include "client/core/platform/identity.h"
@@ -37,7 +38,8 @@ void stop_readers(Core& core) {
     core.stopped = true;
     subscribers = core.subscribers;
   }
-  for (const auto& subscriber : subscribers) subscriber->poller().halt();
+  for (const auto& subscriber : subscribers)
+    if (!subscriber->outlasts_stop) subscriber->poller().halt();
   stop_workers(core);
   core.run_ends.notify_all();
 }
@@ -198,6 +200,14 @@ Pending<KeyValue> Client::key_value(std::string topic, KeyValueOptions options,
   return start_view(impl_->core, std::move(topic), std::move(options), timeout);
 }
 
+Bucket Client::objects(std::string bucket) const { return objects(std::move(bucket), {}); }
+
+Bucket Client::objects(std::string bucket, const BucketOptions& options) const {
+  return impl_ ? make_bucket(impl_->core, std::move(bucket), options) : Bucket();
+}
+
+Buckets Client::buckets() const { return impl_ ? make_buckets(impl_->core) : Buckets(); }
+
 Pending<Lock> Client::lock(std::string name, LockOptions options, std::chrono::milliseconds timeout) const {
   if (!impl_) return kNoClient;
   return start_lock(impl_->core, std::move(name), std::move(options), timeout);
@@ -352,7 +362,13 @@ CloseReport Client::Impl::close(std::chrono::milliseconds timeout) {
   }
   release_locks(*core, timeout, !here);  // the work that they protect has ended
   Pending<void> over;
-  core->post([core = core, producers, subscribers, responders, registrations, done = over.finisher()] {
+  core->post([core = core, producers, subscribers, responders, registrations, done = over.finisher()]() mutable {
+    {
+      // A handler may have begun more of them while it finished its record, for example to read an object.
+      const std::lock_guard lock(core->mutex);
+      producers = core->producers;
+      subscribers = core->subscribers;
+    }
     abandon_transactions(*core);
     abandon_workers(*core);
     for (auto& producer : producers) producer->abandon();

@@ -34,6 +34,8 @@ std::string_view error_name(ErrorCode code) {
 }
 
 std::string_view Error::advice() const {
+  // Buckets share their codes with topics and disks, but not the remedies.
+  if (message.starts_with("the bucket ")) return "see the message";
   switch (code) {
     case ErrorCode::not_connected:
       return "check that the broker runs, and its native address (port 4150, unless --native-listen says otherwise)";

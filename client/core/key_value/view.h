@@ -23,6 +23,9 @@ namespace sluice {
 class ViewCall;
 
 // From every thread:
+/// The view's first call loads it. nullptr: the client is closing.
+std::shared_ptr<KeyValue::Impl> make_view(const std::shared_ptr<Core>& core, std::string topic,
+                                          KeyValueOptions options);
 Pending<KeyValue> start_view(const std::shared_ptr<Core>& core, std::string topic, KeyValueOptions options,
                              std::chrono::milliseconds timeout);
 /// Ends all views. With `waits`, their calls have `timeout` to complete.

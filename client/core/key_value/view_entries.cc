@@ -23,9 +23,11 @@ std::optional<KeyValueEntry> ViewEntries::get(std::string_view key) const {
   return KeyValueEntry{std::string(key), copy->value, copy->revision, copy->partition, copy->timestamp_ms};
 }
 
-std::vector<KeyValueEntry> ViewEntries::with_prefix(std::string_view prefix) const {
+std::vector<KeyValueEntry> ViewEntries::with_prefix(std::string_view prefix, std::string_view after,
+                                                    std::size_t limit) const {
   std::vector<KeyValueEntry> entries;
-  for (auto at = copies_.lower_bound(prefix); at != copies_.end() && at->first.starts_with(prefix); ++at)
+  auto at = after.empty() || after < prefix ? copies_.lower_bound(prefix) : copies_.upper_bound(after);
+  for (; at != copies_.end() && at->first.starts_with(prefix) && (limit == 0 || entries.size() < limit); ++at)
     if (entries.empty() || entries.back().key != at->first) entries.push_back(*get(at->first));
   return entries;
 }

@@ -29,7 +29,9 @@ class ViewEntries {
   /// Returns any other copy of the key, or nullptr.
   const Copy* hidden(std::string_view key) const;
   std::optional<KeyValueEntry> get(std::string_view key) const;
-  std::vector<KeyValueEntry> with_prefix(std::string_view prefix) const;
+  /// Begins behind the key `after`, unless that is empty. A `limit` of 0 means all.
+  std::vector<KeyValueEntry> with_prefix(std::string_view prefix, std::string_view after = {},
+                                         std::size_t limit = 0) const;
   std::size_t size_bytes() const { return bytes_; }
 
   // These add to `changes`, unless it is nullptr.

@@ -10,18 +10,25 @@
 
 namespace sluice {
 
-Pending<KeyValue> start_view(const std::shared_ptr<Core>& core, std::string topic, KeyValueOptions options,
-                             std::chrono::milliseconds timeout) {
-  if (core->runtime->inherited()) return core->pending<KeyValue>();
-  // The broker can read a wrong name as UTF-8, and answers with its rule.
-  const auto view = std::make_shared<KeyValue::Impl>(core, to_utf8(topic), std::move(options));
+std::shared_ptr<KeyValue::Impl> make_view(const std::shared_ptr<Core>& core, std::string topic,
+                                          KeyValueOptions options) {
+  auto view = std::make_shared<KeyValue::Impl>(core, std::move(topic), std::move(options));
   {
     const std::lock_guard lock(core->mutex);
-    if (core->closing) return core->refuse<KeyValue>(make_error(ErrorCode::closed, "the client was closed"));
+    if (core->closing) return nullptr;
     core->views.push_back(view);
     core->producers.push_back(view->producer);
   }
   view->producer->start();
+  return view;
+}
+
+Pending<KeyValue> start_view(const std::shared_ptr<Core>& core, std::string topic, KeyValueOptions options,
+                             std::chrono::milliseconds timeout) {
+  if (core->runtime->inherited()) return core->pending<KeyValue>();
+  // The broker can read a wrong name as UTF-8, and answers with its rule.
+  const auto view = make_view(core, to_utf8(topic), std::move(options));
+  if (!view) return core->refuse<KeyValue>(make_error(ErrorCode::closed, "the client was closed"));
   auto pending = core->pending<KeyValue>();
   core->post([view, timeout, done = pending.finisher()] {
     view->call({}, timeout, [view, done](const Result<std::int64_t>& loaded) {

@@ -91,6 +91,7 @@ struct Subscriber::Impl final : ClusterObserver,
   const Inbox& inbox() const { return inbox_; }
 
   const std::shared_ptr<Core> core;
+  bool outlasts_stop = false;  ///< it serves a download, which Client::stop() does not end; set before Core lists it
 
  private:
   using Part = Inbox::Part;

@@ -1,0 +1,164 @@
+#include "client/core/objects/bucket.h"
+
+#include "client/core/key_value/view_call.h"
+#include "client/core/objects/collection.h"
+#include "protocol/base/utf8.h"
+
+namespace sluice::objects {
+
+Result<void> check_object_name(std::string_view name) {
+  if (name.size() > kMaxObjectNameBytes)
+    return make_error(ErrorCode::too_large, fmt::format("the bucket takes names of up to {} bytes, and {} has {}",
+                                                        kMaxObjectNameBytes, quoted_key(name), name.size()));
+  if (!name.empty() && is_printable(name)) return {};
+  return make_error(ErrorCode::invalid_argument,
+                    fmt::format("{} is no object's name: use 1 to {} bytes of UTF-8 without control characters",
+                                quoted_key(name), kMaxObjectNameBytes));
+}
+
+}  // namespace sluice::objects
+
+namespace sluice_objects {
+
+using namespace sluice;
+using namespace sluice::objects;
+
+namespace {
+
+constexpr std::uint64_t kChunkOverheadBytes = 112;  ///< the most for the heads of its batch and record, and its key
+constexpr Nanos kCompactionRequestPause = std::chrono::seconds(10);
+
+BucketOptions within_limits(BucketOptions options) {
+  const BucketOptions most;
+  for (const auto limit : {&BucketOptions::chunk_bytes, &BucketOptions::chunks_in_flight,
+                           &BucketOptions::reserved_chunks, &BucketOptions::max_extents, &BucketOptions::max_uploads})
+    options.*limit = std::clamp(options.*limit, 1U, most.*limit);
+  options.max_object_bytes = std::min(options.max_object_bytes, most.max_object_bytes);
+  options.max_index_bytes = std::min(options.max_index_bytes, most.max_index_bytes);
+  return options;
+}
+
+std::string full_text(const BucketUsage& usage, std::uint64_t bytes) {
+  const BucketInfo& bucket = usage.bucket;
+  const std::string uploads =
+      usage.upload_bytes == 0 ? "" : fmt::format(", and unfinished uploads have {}", size_text(usage.upload_bytes));
+  const std::string collect = bucket.name == kImageBucket ? "image collect" : "object collect " + bucket.name;
+  return fmt::format(
+      "is full: it uses {} of {}, and has no room for {} more. {} of it is garbage{}. `sluice {} --now` frees the "
+      "garbage, and `sluice bucket set {} --max-size SIZE` raises the limit",
+      size_text(bucket.used_bytes), size_text(bucket.max_bytes), size_text(bytes), size_text(usage.garbage_bytes),
+      uploads, collect, bucket.name);
+}
+
+}  // namespace
+
+Bucket::Impl::Impl(CorePtr on, std::string bucket, const BucketOptions& chosen)
+    : core(std::move(on)),
+      name(std::move(bucket)),
+      options(within_limits(chosen)),
+      topics(core, name, options.timeout),
+      index(core, name, options),
+      data(core, name, options.timeout) {}
+
+// ---- Objects ----
+
+Result<StoredObject> Bucket::Impl::find(const std::string& object) const {
+  if (const auto valid = check_object_name(object); !valid) return valid.error();
+  const std::optional<KeyValueEntry> entry = index.get(object_key(object));
+  std::optional<ObjectRow> row = entry ? row_of(*entry) : std::nullopt;
+  if (entry && !row)
+    return error(ErrorCode::corrupt, fmt::format("has an unreadable row for {}; upgrade this program, or store the "
+                                                 "object again",
+                                                 quoted_key(object)));
+  if (!row || row->is_expired(now_ms())) return error(ErrorCode::not_found, "has no object " + quoted_key(object));
+  return StoredObject{object, entry->revision, std::move(*row)};
+}
+
+Result<void> Bucket::Impl::check_revision(const std::string& object, std::optional<std::int64_t> expected) const {
+  if (!expected) return {};
+  const bool is_absent = find(object).error_or({}).code == ErrorCode::not_found;
+  const std::int64_t actual = is_absent ? kAbsent : index.revision_of(object_key(object));
+  if (actual == *expected) return {};
+  return make_error(ErrorCode::conflict,
+                    fmt::format("the object {} of '{}' {}, and the call expects {}", quoted_key(object), name,
+                                is_absent ? "does not exist" : fmt::format("has revision {}", actual),
+                                *expected == kAbsent ? "a new name" : fmt::format("revision {}", *expected)));
+}
+
+std::vector<ObjectInfo> Bucket::Impl::list(const ObjectQuery& query) const {
+  std::vector<ObjectInfo> found;
+  index.scan(object_key(query.prefix), object_key(query.after), [&, now = now_ms()](const KeyValueEntry& entry) {
+    std::string object = entry.key.substr(kObjectRows.size());
+    if (auto row = row_of(entry); row && !row->is_expired(now) && check_object_name(object))
+      found.push_back(StoredObject{std::move(object), entry.revision, std::move(*row)}.info());
+    return query.limit == 0 || found.size() < query.limit;
+  });
+  return found;
+}
+
+void Bucket::Impl::remove(const std::string& object, std::optional<std::int64_t> revision, SteadyTime deadline,
+                          const Done<void>& done) {
+  if (const auto found = find(object); !found && found.error().code != ErrorCode::corrupt) return done(found.error());
+  if (const auto expected = check_revision(object, revision); !expected) return done(expected);
+  index.write(moves_to_trash(*index.get(object_key(object)), now_ms()),
+              [self = shared_from_this(), object, revision, deadline, done](const Result<std::int64_t>& stored) {
+                if (stored) return collect_piece(self, [done] { done({}); });
+                if (stored.error().code != ErrorCode::conflict || self->core->runtime->clock().steady() >= deadline)
+                  return done(stored.error());
+                self->remove(object, revision, deadline, done);
+              });
+}
+
+void Bucket::Impl::keep_hash(const std::string& upload, PausedHash hash) {
+  paused.insert_or_assign(upload, std::move(hash));
+  if (paused.size() <= options.max_uploads) return;
+  std::erase_if(paused, [this](const auto& one) { return index.revision_of(upload_key(one.first)) == kAbsent; });
+  if (paused.size() > options.max_uploads) paused.erase(paused.begin());
+}
+
+// ---- Space ----
+
+void Bucket::Impl::survey(bool create, const Done<BucketState>& done) {
+  const Done<BucketState> described = or_fail(done, [self = shared_from_this(), done](const BucketState& state) {
+    self->index.catch_up(or_fail(done, [self, state, done] { done(state); }));
+  });
+  create ? topics.describe_or_create(options.limits, described) : topics.describe(described);
+}
+
+BucketUsage Bucket::Impl::usage(const BucketInfo& info) const {
+  BucketUsage usage{.bucket = info, .index_bytes = index.size_bytes()};
+  std::uint64_t live_bytes = 0;
+  for (const std::string_view kind : {kObjectRows, kUploadRows, kTrashRows})
+    index.scan(kind, {}, [&, now = now_ms()](const KeyValueEntry& entry) {
+      const std::optional<ObjectRow> row = row_of(entry);
+      if (!row) return true;
+      if (kind == kTrashRows || row->is_expired(now)) {
+        usage.trash_bytes += row->size();
+        return true;
+      }
+      ++(kind == kObjectRows ? usage.objects : usage.uploads);
+      (kind == kObjectRows ? usage.object_bytes : usage.upload_bytes) += row->size();
+      for (const ObjectExtent& extent : row->extents)
+        live_bytes += extent.bytes + row->chunks_of(extent) * kChunkOverheadBytes;
+      return true;
+    });
+  usage.garbage_bytes = std::max(usage.trash_bytes, info.used_bytes - std::min(info.used_bytes, live_bytes));
+  return usage;
+}
+
+void Bucket::Impl::refuse_as_full(const BucketState& state, std::uint64_t bytes, const Done<void>& done) {
+  collect_piece(shared_from_this(), [this, self = shared_from_this(), state, bytes, done] {
+    const BucketUsage used = usage(state.info);
+    const SteadyTime now = core->runtime->clock().steady();
+    std::set<std::int32_t> partitions;
+    if (used.garbage_bytes - used.trash_bytes > state.info.used_bytes / 100 && now >= next_compaction_) {
+      next_compaction_ = now + kCompactionRequestPause;
+      for (std::size_t at = 0; at < state.partitions.size(); ++at)
+        if (state.partitions[at].size_bytes > 0) partitions.insert(static_cast<std::int32_t>(at));
+    }
+    data.request_compaction(
+        partitions, [full = error(ErrorCode::no_space, full_text(used, bytes)), done](const auto&) { done(full); });
+  });
+}
+
+}  // namespace sluice_objects

@@ -1,0 +1,173 @@
+#include "client/core/objects/chunk_writer.h"
+
+#include "client/core/key_value/view_call.h"
+
+namespace sluice::objects {
+
+namespace {
+/// A slow writer renews its row after this time, so that collectors don't take it for idle.
+constexpr Nanos kRenewRowAfter = std::chrono::minutes(10);
+constexpr int kAbortAttempts = 16;
+}  // namespace
+
+Error no_upload(const Bucket::Impl& bucket, std::string_view id) {
+  return bucket.error(ErrorCode::not_found,
+                      fmt::format("has no upload {}; it may be finished, aborted or collected", quoted_key(id)));
+}
+
+ChunkWriter::ChunkWriter(BucketPtr bucket, ObjectRow row, std::int64_t revision)
+    : bucket_(std::move(bucket)),
+      row_(std::move(row)),
+      revision_(revision),
+      next_number_(row_.reserved),
+      saved_at_(now()) {}
+
+Error ChunkWriter::fail(const Error& why) {
+  if (!failure_) failure_ = why.code == ErrorCode::unknown_topic ? no_bucket(bucket_->name) : why;
+  return *failure_;
+}
+
+// ---- Chunks ----
+
+void ChunkWriter::send(std::deque<std::string>& chunks, bool all, const Done<void>& done) {
+  if (failure_) {
+    chunks.clear();
+    return done(*failure_);
+  }
+  const Done<void> again = [this, &chunks, all, done](const Result<void>& step) {
+    step ? send(chunks, all, done) : done(fail(step.error()));
+  };
+  for (; !chunks.empty() && (all || chunks.front().size() == row_.chunk_bytes); chunks.pop_front()) {
+    const auto bytes = static_cast<std::uint32_t>(chunks.front().size());
+    if (in_flight_.size() >= bucket_->options.chunks_in_flight) return await_oldest(again);
+    if (next_number_ == row_.reserved || bytes > room_bytes_) return find_room(bytes, again);
+    in_flight_.push_back(
+        {next_number_, bytes, bucket_->data.publish(row_.partition, {row_.upload, next_number_}, chunks.front())});
+    ++next_number_;
+    room_bytes_ -= bytes;
+  }
+  if (!in_flight_.empty() && (all || in_flight_.front().outcome.ready())) return await_oldest(again);
+  if (!all && now() - saved_at_ > kRenewRowAfter) return save(again);
+  done({});
+}
+
+void ChunkWriter::await_oldest(const Done<void>& done) {
+  const Flight oldest = std::move(in_flight_.front());
+  in_flight_.pop_front();
+  ++unsettled_;
+  await(bucket_->core, oldest.outcome,
+        [this, number = oldest.number, bytes = oldest.bytes, done](const Result<Published>& stored) {
+          if (stored || stored.error().code != ErrorCode::outcome_unknown) --unsettled_;
+          done(stored ? add_to_extents(number, bytes, stored->offset) : stored.error());
+        });
+}
+
+Result<void> ChunkWriter::add_to_extents(std::uint32_t number, std::uint32_t bytes, std::int64_t offset) {
+  ObjectExtent* const last = row_.extents.empty() ? nullptr : &row_.extents.back();
+  if (offset <= (last != nullptr ? last->last_offset : -1))
+    return bucket_->error(ErrorCode::corrupt, "has lost chunks of this upload; begin it again");
+  has_news_ = true;
+  if (last != nullptr && last->bytes == std::uint64_t{number - last->first_chunk} * row_.chunk_bytes &&
+      row_.chunks_of(*last) < bucket_->options.reserved_chunks) {
+    last->last_offset = offset;
+    last->bytes += bytes;
+    return {};
+  }
+  if (row_.extents.size() >= bucket_->options.max_extents)
+    return bucket_->error(ErrorCode::too_large,
+                          fmt::format("takes objects of up to {} extents; send more bytes between "
+                                      "two pauses of an upload",
+                                      bucket_->options.max_extents));
+  row_.extents.push_back({number, offset, offset, bytes});
+  return {};
+}
+
+// ---- The row ----
+
+void ChunkWriter::begin(const BucketState& state, const Done<void>& done) {
+  ttl_ = state.info.ttl;
+  room_bytes_ = state.free_bytes();
+  reserve(done);
+}
+
+void ChunkWriter::find_room(std::uint64_t bytes, const Done<void>& done) {
+  bucket_->topics.describe(or_fail(done, [this, bytes, done](const BucketState& state) {
+    ttl_ = state.info.ttl;
+    room_bytes_ = state.free_bytes();
+    for (const Flight& flight : in_flight_) room_bytes_ -= std::min<std::uint64_t>(room_bytes_, flight.bytes);
+    if (bytes <= room_bytes_) return next_number_ == row_.reserved ? reserve(done) : done({});
+    if (!in_flight_.empty()) return await_oldest(done);  // these may have counted twice
+    // The row gets all chunks, so that they don't count as garbage, and the upload can resume behind them.
+    pause(or_fail(done, [this, state, bytes, done] { bucket_->refuse_as_full(state, bytes, done); }));
+  }));
+}
+
+void ChunkWriter::reserve(const Done<void>& done) {
+  if (next_number_ >= kMaxChunkNumbers)
+    return done(bucket_->error(ErrorCode::too_large, "has no chunk numbers left for this upload; begin it again"));
+  row_.reserved = std::min(next_number_ + bucket_->options.reserved_chunks, kMaxChunkNumbers);
+  save(done);
+}
+
+void ChunkWriter::pause(const Done<void>& done) {
+  if (!has_news_) return done(check_row());
+  row_.reserved = next_number_;
+  save(done);
+}
+
+void ChunkWriter::save(const Done<void>& done) {
+  if (failure_) return done(*failure_);
+  row_.time_ms = bucket_->now_ms();
+  bucket_->index.write({{upload_key(row_.upload), encode_object_row(row_), revision_}},
+                       [this, done](const Result<std::int64_t>& stored) {
+                         if (!stored) {
+                           const Error& why = stored.error();
+                           return done(fail(why.code == ErrorCode::conflict ? check_row().error_or(why) : why));
+                         }
+                         revision_ = *stored;
+                         saved_at_ = now();
+                         has_news_ = false;
+                         owns_row_ = true;
+                         done({});
+                       });
+}
+
+ObjectRow ChunkWriter::written() const {
+  ObjectRow row = row_;
+  row.reserved = next_number_;
+  return row;
+}
+
+Result<void> ChunkWriter::check_row() const {
+  const std::int64_t actual = bucket_->index.revision_of(upload_key(row_.upload));
+  if (actual == revision_) return {};
+  if (actual == Bucket::kAbsent) return no_upload(*bucket_, row_.upload);
+  return bucket_->error(ErrorCode::in_use, fmt::format("has another writer for the upload {}", row_.upload));
+}
+
+// ---- Aborting ----
+
+void ChunkWriter::abort(const Done<void>& done) {
+  fail(no_upload(*bucket_, row_.upload));
+  if (!in_flight_.empty()) return await_oldest([this, done](const Result<void>&) { abort(done); });
+  move_to_trash(kAbortAttempts, done);
+}
+
+/// An upload has no downloads. So its trash is due at once, unless chunks may still arrive.
+void ChunkWriter::move_to_trash(int attempts, const Done<void>& done) {
+  std::optional<KeyValueEntry> entry = bucket_->index.get(upload_key(row_.upload));
+  if (!entry) return done({});
+  const bool is_current = entry->revision == revision_;
+  const bool is_paused =
+      !row_.extents.empty() && row_.extents.back().first_chunk + row_.chunks_of(row_.extents.back()) == row_.reserved;
+  if (is_current) entry->value = encode_object_row(written());
+  const bool is_due = unsettled_ == 0 && is_current && (owns_row_ || is_paused);
+  bucket_->index.write(moves_to_trash(*entry, is_due ? 0 : bucket_->now_ms()),
+                       [this, attempts, done](const Result<std::int64_t>& stored) {
+                         if (stored) return done({});
+                         if (stored.error().code != ErrorCode::conflict || attempts == 1) return done(stored.error());
+                         move_to_trash(attempts - 1, done);
+                       });
+}
+
+}  // namespace sluice::objects

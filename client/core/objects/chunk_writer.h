@@ -1,0 +1,71 @@
+// Stores the chunks of one upload, and keeps its row `upload/ID`.
+//
+// Invariants:
+// - A chunk is sent only after a durable row has reserved its number for this writer. So no key is written twice, and the
+//   row's tombstones cover all chunks.
+// - The extents list only chunks whose outcomes were checked, in order. Only a failed writer has holes.
+// - Each write of the row expects this writer's last revision. The first failure ends the writer.
+//
+// Thread safety: the loop's thread, with one call at a time besides abort().
+// Owner: Upload::Impl, which each `done` must keep alive.
+#pragma once
+
+#include <deque>
+
+#include "client/core/objects/bucket.h"
+
+namespace sluice::objects {
+
+class ChunkWriter {
+ public:
+  /// Continues behind a stored row, or prepares a new upload with the revision kAbsent.
+  ChunkWriter(BucketPtr bucket, ObjectRow row, std::int64_t revision);
+
+  /// Writes the first row of a new upload.
+  void begin(const BucketState& state, const Done<void>& done);
+  /// Sends the full chunks of the queue, and removes them. With `all`, it also sends the rest, and awaits all outcomes.
+  void send(std::deque<std::string>& chunks, bool all, const Done<void>& done);
+  /// After send() with `all`: writes the extents into the row, and gives the unused numbers back.
+  void pause(const Done<void>& done);
+  void abort(const Done<void>& done);
+  /// Ends the writer, and returns its first failure.
+  Error fail(const Error& why);
+
+  /// The row with all durable chunks, and without unused numbers.
+  ObjectRow written() const;
+  std::int64_t revision() const { return revision_; }
+  /// The bucket's ttl at the last reservation.
+  std::optional<Millis> ttl() const { return ttl_; }
+  /// Errors: in_use or not_found, if the view shows that somebody else has changed the row.
+  Result<void> check_row() const;
+
+ private:
+  struct Flight {
+    std::uint32_t number = 0, bytes = 0;
+    Pending<Published> outcome;
+  };
+  void await_oldest(const Done<void>& done);
+  Result<void> add_to_extents(std::uint32_t number, std::uint32_t bytes, std::int64_t offset);
+  void find_room(std::uint64_t bytes, const Done<void>& done);
+  void reserve(const Done<void>& done);
+  void save(const Done<void>& done);
+  void move_to_trash(int attempts, const Done<void>& done);
+  SteadyTime now() const { return bucket_->core->runtime->clock().steady(); }
+
+  const BucketPtr bucket_;
+  ObjectRow row_;
+  std::int64_t revision_;
+  std::uint32_t next_number_;
+  SteadyTime saved_at_;
+  std::uint64_t room_bytes_ = 0;  ///< of the bucket, less the chunks since the last check
+  std::optional<Millis> ttl_;
+  std::deque<Flight> in_flight_;
+  int unsettled_ = 0;      ///< the chunks that have left that queue, and may still arrive
+  bool has_news_ = false;  ///< the stored row lacks some extents
+  bool owns_row_ = false;  ///< this writer has written it
+  std::optional<Error> failure_;
+};
+
+Error no_upload(const Bucket::Impl& bucket, std::string_view id);
+
+}  // namespace sluice::objects
