@@ -11,6 +11,8 @@ namespace {
 
 /// Each look needs the broker. So an outage, which also stops the pushes, counts as one look at most.
 constexpr int kLooksOfAWatch = 6;
+/// Clients leave uploads open, for instance after a refused mount. A writer renews its row long before this time.
+constexpr std::chrono::milliseconds kLongestSilence = std::chrono::hours(1);
 constexpr std::size_t kChangesOfAWrite = 200, kBytesOfAWrite = 512U << 10;
 
 }  // namespace
@@ -49,7 +51,7 @@ class Collector::Run : public std::enable_shared_from_this<Run> {
 
   /// Takes the links of repositories with pushes out of the list.
   void spare_pushes(const Index& index, std::vector<KeyValueEntry>& links) {
-    const std::int64_t idle_ms = options_.bucket.upload_idle.count();
+    const std::int64_t idle_ms = std::min(options_.bucket.upload_idle, kLongestSilence).count();
     pushes_.look(index, idle_ms == 0 ? INT64_MAX : now_ms_ - idle_ms);
     auto& spared = report_.spared;
     spared.clear();
