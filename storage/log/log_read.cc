@@ -30,6 +30,18 @@ void copy_out(LogRead& read, std::size_t buffer_bytes) {
   }
 }
 
+/// Shortens a read that would end within a large batch, because nobody gets those bytes. Each batch that ends an
+/// interval or more behind an entry ends at the next entry.
+std::uint64_t useful_end(const SegmentIndex& index, std::size_t floor, std::uint64_t end) {
+  std::size_t beyond = index.entry_count();
+  while (floor + 1 < beyond) {
+    const std::size_t middle = floor + (beyond - floor) / 2;
+    (index.entry(middle).position + kBatchHeaderSize <= end ? floor : beyond) = middle;
+  }
+  if (beyond == index.entry_count()) return end;
+  return std::min(end, index.entry(floor).position + index.cursor().interval_bytes + kBatchHeaderSize);
+}
+
 /// Whether a reader that ends at `limit` gets the batch [base, next). It gets a part of a filler.
 bool is_visible(Offset base, Offset next, bool filler, Offset limit) { return filler ? base < limit : next <= limit; }
 
@@ -60,6 +72,7 @@ struct PartitionLog::Impl::Read {
   FilePool::Lease file;
   std::shared_ptr<std::byte[]> buffer;
   std::size_t buffer_bytes = 0;
+  std::uint64_t most_bytes = kMostRead;  ///< of the next read, unless one batch is larger
   std::byte probe[kBatchHeaderSize];
   bool guided = false;   ///< an index entry gave the position
   bool started = false;  ///< a valid batch header was found
@@ -115,6 +128,11 @@ void PartitionLog::Impl::read_locate(const std::shared_ptr<Read>& op) {
     const std::size_t floor = index->floor(op->offset);
     op->at = {index->entry(floor).position, index->entry(floor).offset, std::nullopt};
     op->guided = floor > 0;
+    if (op->extent == Extent::whole) {
+      const std::uint64_t wanted =
+          std::clamp(op->max_bytes, kLeastRead, kMostRead) + index->cursor().interval_bytes + kBatchHeaderSize;
+      op->most_bytes = useful_end(*index, floor, op->at.position + std::min(wanted, kMostRead)) - op->at.position;
+    }
     self->files_->acquire(op->segment.path, false, self->alive(), [self, op](Result<FilePool::Lease> file) {
       if (!file) return self->read_failed(op, std::move(file.error()));
       op->file = std::move(*file);
@@ -128,7 +146,8 @@ void PartitionLog::Impl::read_chunk(const std::shared_ptr<Read>& op, std::uint64
   const bool at_head = op->extent == Extent::heads && op->at.expected == op->offset;
   const std::uint64_t wanted =
       std::max<std::uint64_t>(op->max_bytes, kLeastRead) + (at_head ? 0 : options_.index_interval_bytes);
-  const std::uint64_t size = std::min(std::max(at_least, std::min(wanted + kBatchHeaderSize, kMostRead)),
+  const std::uint64_t most = std::exchange(op->most_bytes, kMostRead);
+  const std::uint64_t size = std::min(std::max(at_least, std::min(wanted + kBatchHeaderSize, most)),
                                       op->segment.size_bytes - std::min(op->at.position, op->segment.size_bytes));
   if (size == 0) {
     return read_failed(op, {Errc::corrupt, fmt::format("segment {} ends at {} without offset {}", op->segment.path,

@@ -32,6 +32,19 @@ TEST(PartitionLog, IsReadFromSegmentsByteForByte) {
   for (const std::size_t max_bytes : {1UL, 500UL, 3000UL, kNoLimit}) m.check_all(max_bytes);
 }
 
+TEST(PartitionLog, ReadsTheBytesOfLargeBatchesOnce) {
+  LogOptions options = LogMachine::no_tail();
+  options.segment_bytes = 16U << 20;
+  LogMachine m(1, options);
+  for (int i = 0; i < 16; ++i) m.append({i}, 512U << 10);
+  ASSERT_TRUE(m.spill());
+  for (const std::size_t max_bytes : {256UL << 10, 4UL << 20}) {
+    const std::uint64_t before = m.store.counters().read_bytes;
+    for (int i = 0; i < 8; ++i) ASSERT_TRUE(m.read(Offset(i), max_bytes));
+    EXPECT_LT(m.store.counters().read_bytes - before, 8 * (530U << 10));
+  }
+}
+
 TEST(PartitionLog, RollsAtSegmentBytes) {
   LogMachine m;
   m.append_many(100);
