@@ -34,6 +34,11 @@ void Wire::receive_more() {
                      [this](const Result<std::size_t>& size) { on_read(size); });
 }
 
+void Wire::read_up_to(std::size_t bytes) {
+  most_read_bytes_ = bytes;
+  next_buffer_bytes_ = std::min(next_buffer_bytes_, bytes);
+}
+
 void Wire::on_read(const Result<std::size_t>& size) {
   if (!size) return events_.on_input_end(fail(size.error()));
   if (*size == 0) return events_.on_input_end({});

@@ -44,6 +44,8 @@ class Wire {
   void receive();
   /// Asks for more bytes behind the unused ones, which must be few.
   void receive_more();
+  /// Sets the size that the buffer of the input may grow to.
+  void read_up_to(std::size_t bytes);
 
   /// The owner appends to it, and then calls flush().
   std::string& output() { return output_; }
@@ -66,7 +68,7 @@ class Wire {
   void check_progress();
 
   Events& events_;
-  const std::size_t most_read_bytes_;
+  std::size_t most_read_bytes_;
   std::unique_ptr<char[]> buffer_;
   std::size_t buffer_bytes_ = 0, next_buffer_bytes_;
   std::string_view input_;
