@@ -7,6 +7,7 @@ namespace sluice::objects {
 namespace {
 /// A slow writer renews its row after this time, so that collectors don't take it for idle.
 constexpr Nanos kRenewRowAfter = std::chrono::minutes(10);
+constexpr std::int64_t kCallEveryMs = 1000;
 constexpr int kAbortAttempts = 16;
 }  // namespace
 
@@ -24,8 +25,11 @@ ChunkWriter::ChunkWriter(BucketPtr bucket, ObjectRow row, std::int64_t revision)
 
 Error ChunkWriter::fail(const Error& why) {
   if (!failure_) failure_ = why.code == ErrorCode::unknown_topic ? no_bucket(bucket_->name) : why;
+  called_ms_ = 0;
   return *failure_;
 }
+
+bool ChunkWriter::wants_call() const { return std::abs(bucket_->now_ms() - called_ms_) >= kCallEveryMs; }
 
 // ---- Chunks ----
 
@@ -34,6 +38,7 @@ void ChunkWriter::send(std::deque<std::string>& chunks, bool all, const Done<voi
     chunks.clear();
     return done(*failure_);
   }
+  called_ms_ = bucket_->now_ms();
   const Done<void> again = [this, &chunks, all, done](const Result<void>& step) {
     step ? send(chunks, all, done) : done(fail(step.error()));
   };

@@ -31,6 +31,9 @@ class ChunkWriter {
   /// Ends the writer, and returns its first failure.
   Error fail(const Error& why);
 
+  /// From every thread: whether a piece that completes no chunk needs send(), for a failure or the row's renewal.
+  bool wants_call() const;
+
   /// The row with all durable chunks, and without unused numbers.
   ObjectRow written() const;
   std::int64_t revision() const { return revision_; }
@@ -64,6 +67,7 @@ class ChunkWriter {
   bool has_news_ = false;  ///< the stored row lacks some extents
   bool owns_row_ = false;  ///< this writer has written it
   std::optional<Error> failure_;
+  std::atomic<std::int64_t> called_ms_ = 0;  ///< the time of the last send(); 0 after a failure
 };
 
 Error no_upload(const Bucket::Impl& bucket, std::string_view id);

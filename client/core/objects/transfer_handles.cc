@@ -22,12 +22,24 @@ Result<void> enter_upload(Upload::Impl& upload, std::string_view piece) {
   return {};
 }
 
+/// Most small pieces give the loop's thread nothing to do. Two changes of threads would cost more than their hash.
+bool is_only_buffered(const Upload::Impl& upload) {
+  return upload.content.chunks.front().size() < upload.chunk_bytes && !upload.writer.wants_call() &&
+         !upload.bucket->core->runtime->inherited();
+}
+
 template <class T>
 Pending<T> call_upload(const UploadPtr& handle, std::string_view piece,
                        UniqueFunction<void(Upload::Impl&, const Done<T>&)> first) {
   if (!handle) return kNoUpload;
   const UploadPtr upload = handle->shared_from_this();
   const Result<void> entered = enter_upload(*upload, piece);
+  if constexpr (std::is_void_v<T>) {
+    if (entered && !piece.empty() && is_only_buffered(*upload)) {
+      upload->busy = false;
+      return Pending<void>::done({}, upload->bucket->core->runtime->driver());
+    }
+  }
   return start_call<T>(upload->bucket->core, [upload, entered, first = std::move(first)](const Done<T>& done) mutable {
     // A refusal ends the upload, so that a program that ignores it can't store an object with a hole.
     if (!entered) return done(upload->writer.fail(entered.error()));
