@@ -87,6 +87,10 @@ class Examples(BrokerTest):
         self.assertEqual(self.run_example("key_value", "words", self.address, given="a\nb\na\n")[0], ["a 1", "b 1", "a 2"])
         self.assertEqual(self.run_example("key_value", "words", self.address, given="a\n")[0], ["a 3"])
 
+    def test_objects(self):
+        lines = [str(number) for number in range(200_000)]
+        self.assertEqual(self.run_example("objects", "scans", "17.txt", self.address, given="\n".join(lines))[0], lines)
+
     def test_publish_if_never_overdraws_an_account(self):
         self.assertEqual(self.run_example("publish_if", "anna", "100", self.address)[0], ["anna has 100"])
         takers = [subprocess.Popen([self.directory / "publish_if", "anna", "-40", self.address], stdout=subprocess.PIPE, text=True) for _ in range(4)]

@@ -70,7 +70,7 @@ CLI_SEES = (CLI + "/", "client/gateway/definitions/", "client/images/", "client/
             "protocol/base/partitioner.h", "protocol/base/mesh_choice.h", "protocol/base/route_choice.h", "protocol/base/shell_word.h", "protocol/base/size_text.h",
             "protocol/base/setting_lists.h", "protocol/base/job_id.h", "protocol/base/reserved_topics.h", "protocol/base/rounded_wait.h",
             "protocol/base/saved_text.h", "protocol/base/setting_name.h", "protocol/base/topic_pattern.h", "protocol/base/clock.h", "protocol/base/label.h",
-            "protocol/base/bucket_names.h", "protocol/base/image_rows.h", "protocol/base/object_row.h",
+            "protocol/base/bucket_names.h", "protocol/base/bucket_settings.h", "protocol/base/image_rows.h", "protocol/base/object_row.h",
             "protocol/base/refusal_mark.h", "protocol/base/setting_units.h", "protocol/base/utf8.h", "protocol/base/words.h")
 # The agent of the mesh is also a server.
 AGENT = CLI + "/mesh/"

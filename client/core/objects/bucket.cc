@@ -148,8 +148,12 @@ BucketUsage Bucket::Impl::usage(const BucketInfo& info) const {
 
 void Bucket::Impl::refuse_as_full(const BucketState& state, std::uint64_t bytes, const Done<void>& done) {
   collect_piece(shared_from_this(), [this, self = shared_from_this(), state, bytes, done] {
-    const BucketUsage used = usage(state.info);
     const SteadyTime now = core->runtime->clock().steady();
+    if (now >= next_usage_) {
+      usage_when_full_ = usage(state.info);
+      next_usage_ = now + std::chrono::seconds(index.size_bytes() >> 22);  // a large index takes long to count
+    }
+    const BucketUsage& used = usage_when_full_;
     std::set<std::int32_t> partitions;
     if (used.garbage_bytes - used.trash_bytes > state.info.used_bytes / 100 && now >= next_compaction_) {
       next_compaction_ = now + kCompactionRequestPause;

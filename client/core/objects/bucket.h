@@ -36,6 +36,12 @@ struct CollectionPlace {
   bool is_running = false;
 };
 
+/// Earlier sweeps have left no stray chunks below these offsets.
+struct SweptOffsets {
+  std::string topic_id;
+  std::map<std::int32_t, std::int64_t> by_partition = {};
+};
+
 Result<void> check_object_name(std::string_view name);
 
 }  // namespace sluice::objects
@@ -72,9 +78,11 @@ struct sluice_objects::Bucket::Impl : std::enable_shared_from_this<Impl> {
   sluice::objects::BucketIndex index;
   sluice::objects::BucketData data;
   sluice::objects::CollectionPlace collection;
+  sluice::objects::SweptOffsets swept;
   std::map<std::string, sluice::objects::PausedHash> paused;  ///< by upload; at most `max_uploads`
   std::map<std::string, std::int32_t> beginning;  ///< the partitions of the uploads whose first row is under way
 
  private:
-  sluice::SteadyTime next_compaction_{0};
+  BucketUsage usage_when_full_;
+  sluice::SteadyTime next_usage_{0}, next_compaction_{0};
 };

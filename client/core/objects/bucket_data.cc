@@ -12,7 +12,8 @@ namespace {
 void publish_tombstones(const Producer& producer, const std::string& topic, const std::vector<Tombstone>& tombstones,
                         const Done<void>& done) {
   // Copies of a Callback share its state, and a client's callbacks come one at a time.
-  const Done<Published> count = [left = tombstones.size(), all = Result<void>(), done](const auto& one) mutable {
+  const Callback<void(Result<Published>)> count = [left = tombstones.size(), all = Result<void>(),
+                                                   done](const auto& one) mutable {
     if (!one && all) all = one.error();
     if (--left == 0) done(all);
   };

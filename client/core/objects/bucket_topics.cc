@@ -1,40 +1,20 @@
 #include "client/core/objects/bucket_topics.h"
 
-#include <charconv>
-
 #include "client/core/key_value/view_call.h"
 #include "client/core/platform/admin.h"
+#include "protocol/base/bucket_settings.h"
 
 namespace sluice::objects {
 
 namespace {
 
-constexpr const char *kSizeSetting = "retention.bytes", *kTtlSetting = "retention.ms";
 constexpr const char* kLagSetting = "max.compaction.lag.ms";
 constexpr std::uint32_t kDataPartitions = 8;
 constexpr Millis kLongestTtl = std::chrono::years(1000);
 
-std::string_view setting_of(const TopicInfo& topic, std::string_view name) {
-  const auto found = std::ranges::find(topic.settings, name, &Setting::name);
-  return found == topic.settings.end() ? std::string_view() : found->value;
-}
-
-std::int64_t positive_setting(const TopicInfo& topic, std::string_view name, std::int64_t otherwise) {
-  const std::string_view text = setting_of(topic, name);
-  std::int64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number > 0 ? number : otherwise;
-}
-
-bool suits_bucket(const TopicInfo& topic) {
-  const auto part = bucket_of_topic(topic.name);
-  return part && setting_of(topic, "cleanup.policy") == "compact" && (!part->is_index || topic.partitions.size() == 1);
-}
-
 BucketInfo limits_of(const TopicInfo& data) {
-  return {std::string(bucket_of_topic(data.name)->bucket),
-          static_cast<std::uint64_t>(positive_setting(data, kSizeSetting, kDefaultBucketBytes)),
-          std::min(Millis(positive_setting(data, kTtlSetting, 0)), kLongestTtl)};
+  return {std::string(bucket_of_topic(data.name)->bucket), bucket_max_bytes(data),
+          std::min(Millis(bucket_ttl_ms(data)), kLongestTtl)};
 }
 
 Result<void> check_limits(const BucketLimits& limits) {
@@ -59,8 +39,8 @@ TopicSpec topic_of(const BucketSpec& bucket, bool is_index) {
                   .validate_only = bucket.validate_only,
                   .compacted = true};
   if (is_index) return topic;
-  topic.settings.push_back({kSizeSetting, std::to_string(bucket.limits.max_bytes.value_or(kDefaultBucketBytes))});
-  topic.settings.push_back({kTtlSetting, ttl_setting(bucket.limits.ttl.value_or(Millis(0)))});
+  topic.settings.push_back({kBucketSizeSetting, std::to_string(bucket.limits.max_bytes.value_or(kDefaultBucketBytes))});
+  topic.settings.push_back({kBucketTtlSetting, ttl_setting(bucket.limits.ttl.value_or(Millis(0)))});
   return topic;
 }
 
@@ -123,7 +103,8 @@ void BucketTopics::find(const Done<Found>& done) const {
       if (!*one) continue;
       // Any compacted topic may have such a name. A half-created bucket also has our other settings.
       const TopicInfo& topic = (*one)->topic;
-      if (suits_bucket(topic) && ((found.index && found.data) || !setting_of(topic, kLagSetting).empty())) continue;
+      if (suits_bucket(topic) && ((found.index && found.data) || !explicit_setting(topic, kLagSetting).empty()))
+        continue;
       return done(
           bucket_error(ErrorCode::name_taken, name,
                        fmt::format("needs the topic '{}', which exists with other settings or partitions than a "
@@ -143,7 +124,7 @@ void BucketTopics::find(const Done<Found>& done) const {
 void BucketTopics::describe(const Done<BucketState>& done) const {
   find(or_fail(done, [name = name_, done](Found found) {
     if (!found.index || !found.data || found.data->partitions.empty()) return done(no_bucket(name));
-    BucketState state{limits_of(found.data->topic), std::move(found.data->partitions)};
+    BucketState state{limits_of(found.data->topic), found.data->topic.id, std::move(found.data->partitions)};
     for (const PartitionDescription& partition : state.partitions) state.info.used_bytes += partition.size_bytes;
     done(std::move(state));
   }));
@@ -199,8 +180,8 @@ void BucketTopics::set(const BucketLimits& limits, bool validate_only, const Don
 
 void BucketTopics::alter(const BucketLimits& limits, bool validate_only, const Done<void>& done) const {
   std::vector<SettingChange> changes;
-  if (limits.max_bytes) changes.push_back({.name = kSizeSetting, .value = std::to_string(*limits.max_bytes)});
-  if (limits.ttl) changes.push_back({.name = kTtlSetting, .value = ttl_setting(*limits.ttl)});
+  if (limits.max_bytes) changes.push_back({.name = kBucketSizeSetting, .value = std::to_string(*limits.max_bytes)});
+  if (limits.ttl) changes.push_back({.name = kBucketTtlSetting, .value = ttl_setting(*limits.ttl)});
   if (changes.empty()) return done({});
   await(core_, admin_.alter_topic(bucket_data_topic(name_), std::move(changes), validate_only, timeout_), done);
 }

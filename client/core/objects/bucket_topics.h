@@ -12,6 +12,7 @@ namespace sluice::objects {
 
 struct BucketState {
   BucketInfo info;
+  std::string topic_id;                          ///< of the data
   std::vector<PartitionDescription> partitions;  ///< of the data
 
   std::uint64_t free_bytes() const { return info.max_bytes - std::min(info.max_bytes, info.used_bytes); }

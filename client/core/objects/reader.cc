@@ -61,7 +61,8 @@ void ObjectReader::Impl::next(const Done& done) {
     return done(make_error(ErrorCode::invalid_argument, "next() of a reader is called while another one waits"));
   find_chunk([self = shared_from_this(), done](Result<ObjectPiece> piece) {
     self->busy_ = false;
-    if (!piece && piece.error().code != ErrorCode::timed_out) self->failure_ = piece.error();
+    if (const ErrorCode code = piece.error_or({}).code; code == ErrorCode::corrupt || code == ErrorCode::not_found)
+      self->failure_ = piece.error();
     done(std::move(piece));
   });
 }

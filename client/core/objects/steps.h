@@ -18,8 +18,22 @@ namespace sluice::objects {
 using sluice_key_value::KeyValueEntry, sluice_key_value::KeyValueWrite;
 using CorePtr = std::shared_ptr<Core>;
 using BucketPtr = std::shared_ptr<Bucket::Impl>;
+
+/// The rest of a chain. Copies share one function. A Callback would instantiate a shared_ptr for each step, and so
+/// take much longer to compile.
 template <class T>
-using Done = Callback<void(Result<T>)>;
+class Done {
+ public:
+  template <class Function>
+  Done(Function function) : Done(Held(std::move(function))) {}
+  void operator()(Result<T> outcome) const { (*held_)(std::move(outcome)); }
+
+ private:
+  using Held = UniqueFunction<void(Result<T>)>;
+  explicit Done(Held held) : held_(std::make_shared<Held>(std::move(held))) {}
+
+  std::shared_ptr<Held> held_;
+};
 
 /// Returns a callback for any thread. It calls `done` in a later turn of the loop.
 template <class T>

@@ -17,7 +17,21 @@ struct OffsetSpan {
 };
 
 struct ListedChunks {
-  std::set<std::string, std::less<>> uploads;
+  struct Owner {
+    bool is_open = false;                                       ///< its row may get more extents
+    std::map<std::uint32_t, std::uint32_t> first_by_last = {};  ///< the chunk numbers of its extents
+  };
+  enum class Verdict { listed, undecided, stray };
+
+  Verdict judge(ChunkKey chunk) const {
+    const auto owner = uploads.find(chunk.upload);
+    if (owner == uploads.end()) return is_complete ? Verdict::stray : Verdict::undecided;
+    const auto extent = owner->second.first_by_last.lower_bound(chunk.number);
+    if (extent != owner->second.first_by_last.end() && extent->second <= chunk.number) return Verdict::listed;
+    return owner->second.is_open ? Verdict::undecided : Verdict::stray;
+  }
+
+  std::map<std::string, Owner, std::less<>> uploads;
   std::vector<OffsetSpan> extents;
   bool is_complete = true;
 };
@@ -29,9 +43,13 @@ ListedChunks listed_chunks(const BucketIndex& index) {
     index.scan(kind, {}, [&](const KeyValueEntry& entry) {
       const std::optional<ObjectRow> row = row_of(entry);
       listed.is_complete &= row.has_value();
-      if (row && listed.uploads.insert(row->upload).second)
-        for (const ObjectExtent& one : row->extents)
-          listed.extents.push_back({row->partition, one.offset, one.last_offset, row->chunks_of(one)});
+      if (!row || listed.uploads.contains(row->upload)) return true;
+      ListedChunks::Owner& owner = listed.uploads[row->upload];
+      owner.is_open = kind == kUploadRows;
+      for (const ObjectExtent& one : row->extents) {
+        listed.extents.push_back({row->partition, one.offset, one.last_offset, row->chunks_of(one)});
+        owner.first_by_last[one.first_chunk + row->chunks_of(one) - 1] = one.first_chunk;
+      }
       return true;
     });
   return listed;
@@ -74,7 +92,11 @@ class Sweep {
   Sweep(BucketPtr bucket, const BucketState& state)
       : bucket_(std::move(bucket)),
         listed_(listed_chunks(bucket_->index)),
-        gaps_(gaps_between(explained_spans(std::move(listed_.extents)), state)) {}
+        gaps_(gaps_between(explained_spans(std::move(listed_.extents)), state)),
+        reached_{state.topic_id} {
+    for (std::size_t at = 0; at < state.partitions.size(); ++at)
+      reached_.by_partition[static_cast<std::int32_t>(at)] = listed_.is_complete ? state.partitions[at].end_offset : 0;
+  }
 
   void run(const Done<void>& done) {
     for (; gap_ < gaps_.size(); ++gap_, cursor_.reset()) {
@@ -88,24 +110,45 @@ class Sweep {
     bucket_->index.write({{.key = kBarrierKey}}, or_fail(done, [this, done](std::int64_t) { erase_strays(done); }));
   }
   const Swept& swept() const { return swept_; }
+  const SweptOffsets& reached() const { return reached_; }
 
  private:
+  using Verdict = ListedChunks::Verdict;
+  struct Suspect {
+    std::int64_t offset = 0;
+    std::size_t bytes = 0;
+  };
+
   void note(const Record& record) {
     const std::optional<ChunkKey> chunk = parse_chunk_key(record.key.value_or(""));
-    if (!chunk || listed_.uploads.contains(chunk->upload)) return;
+    const Verdict verdict = chunk ? listed_.judge(*chunk) : Verdict::listed;
+    if (verdict == Verdict::listed) return;
     const std::pair place(record.partition, std::string(*record.key));
-    if (record.value && suspects_.size() < kMostStrays) suspects_[place] = record.value->size();
-    if (!record.value && suspects_.erase(place) != 0) swept_.dirty.insert(record.partition);
+    if (!record.value) {
+      if (suspects_.erase(place) != 0) swept_.dirty.insert(record.partition);
+    } else if (verdict == Verdict::stray && suspects_.size() < kMostStrays) {
+      suspects_[place] = {record.offset, record.value->size()};
+    } else {
+      leave_to_next_sweep(record.partition, record.offset);
+    }
+  }
+
+  void leave_to_next_sweep(std::int32_t partition, std::int64_t offset) {
+    std::int64_t& reached = reached_.by_partition[partition];
+    reached = std::min(reached, offset);
   }
 
   void erase_strays(const Done<void>& done) {
     listed_ = listed_chunks(bucket_->index);
     std::vector<Tombstone> tombstones;
-    for (const auto& [place, bytes] : suspects_) {
-      if (!listed_.is_complete || listed_.uploads.contains(parse_chunk_key(place.second)->upload)) continue;
+    for (const auto& [place, suspect] : suspects_) {
+      if (listed_.judge(*parse_chunk_key(place.second)) != Verdict::stray) {
+        leave_to_next_sweep(place.first, suspect.offset);
+        continue;
+      }
       tombstones.push_back({place.first, place.second});
       ++swept_.chunks;
-      swept_.bytes += bytes;
+      swept_.bytes += suspect.bytes;
       swept_.dirty.insert(place.first);
     }
     bucket_->data.erase(tombstones, done);
@@ -114,19 +157,27 @@ class Sweep {
   const BucketPtr bucket_;
   ListedChunks listed_;
   const std::vector<OffsetSpan> gaps_;
+  SweptOffsets reached_;
   std::size_t gap_ = 0;
   std::optional<DataCursor> cursor_;
-  std::map<std::pair<std::int32_t, std::string>, std::size_t> suspects_;  ///< sizes, by partition and key
+  std::map<std::pair<std::int32_t, std::string>, Suspect> suspects_;  ///< by partition and key
   Swept swept_;
 };
 
 }  // namespace
 
 void sweep_chunks(const BucketPtr& bucket, const Done<Swept>& done) {
-  bucket->survey(false, or_fail(done, [bucket, done](const BucketState& state) {
-                   const auto sweep = std::make_shared<Sweep>(bucket, state);
-                   sweep->run(or_fail(done, [sweep, done] { done(sweep->swept()); }));
-                 }));
+  const auto run = [bucket, done](BucketState state) {
+    for (const auto& [partition, offset] : bucket->swept.by_partition)
+      if (bucket->swept.topic_id == state.topic_id && partition < std::ssize(state.partitions))
+        state.partitions[static_cast<std::size_t>(partition)].start_offset = offset;
+    const auto sweep = std::make_shared<Sweep>(bucket, state);
+    sweep->run(or_fail(done, [bucket, sweep, done] {
+      bucket->swept = sweep->reached();
+      done(sweep->swept());
+    }));
+  };
+  bucket->survey(false, or_fail(done, run));
 }
 
 }  // namespace sluice::objects

@@ -31,6 +31,19 @@ Result<std::int32_t> choose_partition(const Bucket::Impl& bucket, const BucketSt
   return static_cast<std::int32_t>(std::ranges::min_element(ranks) - ranks.begin());
 }
 
+/// Clients of registries begin uploads that they never use. At the limit, some of these go after an hour.
+std::vector<KeyValueWrite> evictions(const Bucket::Impl& bucket) {
+  constexpr Millis kIdle = std::chrono::hours(1);
+  constexpr std::size_t kMostWrites = 128;
+  std::vector<KeyValueWrite> writes;
+  bucket.index.scan(kUploadRows, {}, [&, now = bucket.now_ms()](const KeyValueEntry& entry) {
+    if (const auto row = row_of(entry); row && row->extents.empty() && now - row->time_ms >= kIdle.count())
+      for (KeyValueWrite& write : moves_to_trash(entry, now)) writes.push_back(std::move(write));
+    return writes.size() < kMostWrites;
+  });
+  return writes;
+}
+
 void add_upload(const BucketPtr& bucket, const BucketState& state, const UploadOptions& options,
                 const Done<UploadPtr>& done) {
   if (options.expected_size > state.free_bytes())
@@ -40,7 +53,14 @@ void add_upload(const BucketPtr& bucket, const BucketState& state, const UploadO
     why.code == ErrorCode::limit_reached ? collect_piece(bucket, [why, done] { done(why); }) : done(why);
   };
   const Result<std::int32_t> partition = choose_partition(*bucket, state);
-  if (!partition) return refuse(partition.error());
+  if (!partition) {
+    std::vector<KeyValueWrite> writes = evictions(*bucket);
+    if (writes.empty()) return refuse(partition.error());
+    return bucket->index.write(std::move(writes), [bucket, state, options, done](const Result<std::int64_t>& stored) {
+      stored || stored.error().code == ErrorCode::conflict ? add_upload(bucket, state, options, done)
+                                                           : done(stored.error());
+    });
+  }
   const ObjectRow row{.upload = bucket->core->runtime->random().topic_id().hex(),
                       .partition = *partition,
                       .chunk_bytes = bucket->options.chunk_bytes,
@@ -62,7 +82,9 @@ void finish_or_abort(const UploadPtr& upload, WholeObject& object, const Done<Ob
     const ErrorCode code = stored.error().code;
     const bool waits =
         code != ErrorCode::outcome_unknown && code != ErrorCode::timed_out && code != ErrorCode::not_connected;
-    upload->abort([upload, stored, then = waits ? done : nullptr](const Result<void>&) { then(stored); });
+    upload->abort([upload, stored, waits, done](const Result<void>&) {
+      if (waits) done(stored);
+    });
     if (!waits) done(stored);
   });
 }
