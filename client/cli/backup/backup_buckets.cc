@@ -24,7 +24,7 @@ Outcome copy_bucket(BackupCopy& copy, const std::filesystem::path& directory, co
     if (auto problem = copy.copy_anew(bucket.index); problem || is_over()) return problem;
     BucketContents contents;
     if (auto problem = contents.load(directory, index)) return problem;
-    if (!contents.is_understood()) return copy.copy_anew(bucket.data);
+    if (!contents.has_rows()) return copy.copy_anew(bucket.data);
     if (auto problem = copy.copy_on(bucket.data, census); problem || is_over()) return problem;
     // A row that outlives the loss of its chunks is broken at the broker, too. No round can mend that.
     auto broken = contents.broken_rows(census);
@@ -33,6 +33,18 @@ Outcome copy_bucket(BackupCopy& copy, const std::filesystem::path& directory, co
   }
   return Problem{fmt::format("objects of the bucket '{}' are collected faster than they are copied", bucket.name),
                  "run no `collect --now` during the backup"};
+}
+
+void warn_of_half_buckets(const Session& session, const Backup& backup) {
+  for (const BackupTopic& topic : backup.topics) {
+    const auto part = bucket_of_topic(topic.name);
+    if (!part || topic.has_policy("delete")) continue;
+    const std::string other = part->is_index ? bucket_data_topic(part->bucket) : bucket_index_topic(part->bucket);
+    if (!std::ranges::binary_search(backup.topics, other, {}, &BackupTopic::name))
+      session.note(fmt::format(
+          "warning: '{}' is missing, or you lack the right for it. So the backup can't bring back the bucket '{}'",
+          other, part->bucket));
+  }
 }
 
 }  // namespace
@@ -53,6 +65,7 @@ Outcome enter_topics(const Session& session, const Admin& admin, std::vector<Top
     backup.topics.push_back(
         {topic.name, topic.memory, -1, topic.settings, std::vector<BackupPartition>(topic.partitions.size())});
   choose_topics(backup, [&](const std::string& name) { return names.contains(name); });
+  warn_of_half_buckets(session, backup);
   return {};
 }
 

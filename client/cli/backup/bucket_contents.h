@@ -44,8 +44,8 @@ class ChunkCensus {
 class BucketContents {
  public:
   Outcome load(const std::filesystem::path& directory, const BackupTopic& index);
-  /// False: the index has no objects, or rows that this release can't decode.
-  bool is_understood() const { return !rows_.empty() && !has_foreign_rows_; }
+  /// False: the index has no object or upload that this release can decode. The topics may be of another program.
+  bool has_rows() const { return !rows_.empty(); }
   /// Whether a restore writes this record of the data topic.
   bool keeps(std::int32_t partition, const RecordView& record) const;
   /// The keys of the rows that lack a chunk, by upload.

@@ -16,6 +16,7 @@
 #include "client/cli/base/moment.h"
 #include "client/cli/gateway/webhook_queue.h"
 #include "client/cli/verbs.h"
+#include "protocol/base/bucket_names.h"
 #include "protocol/base/setting_units.h"
 #include "protocol/native/connection_line.h"
 
@@ -86,6 +87,10 @@ Outcome meet_existing(const Session& session, const Admin& admin, const RestoreO
     return Problem{fmt::format("{} {} left by a restore that did not end", names_text(unfinished),
                                unfinished.size() == 1 ? "is" : "are"),
                    delete_command(unfinished) + ", then restore again"};
+  if (std::ranges::binary_search(existing, bucket_index_topic(kImageBucket)))
+    session.note(
+        "warning: the bucket 'oci' exists, so no image is restored. If a registry has just created it, stop the "
+        "gateways, and run `sluice bucket delete oci`");
   if (!existing.empty() && !given.skip_existing)
     return Problem{fmt::format("{} {} already", names_text(existing), existing.size() == 1 ? "exists" : "exist"),
                    "delete what is to be replaced, name the topics to restore, or leave those that exist as they are "
