@@ -63,7 +63,7 @@ EXAMPLES = "client/examples/"
 CLI = "client/cli"
 CLI_SEES = (CLI + "/", "client/gateway/definitions/", "client/images/", "client/telemetry/", "protocol/sasl/", "protocol/native/connection_line.h", "broker/core/access/rows.h",
             "broker/core/console/changes.h", "broker/core/topic_defaults.h", "broker/core/console/record_filter.h", "broker/core/console/phrases.h",
-            "broker/core/access/issuer_rows.h", "broker/core/request_figures.h", "broker/core/schema_rows.h",
+            "broker/core/access/image_rights.h", "broker/core/access/issuer_rows.h", "broker/core/request_figures.h", "broker/core/schema_rows.h",
             "broker/core/cluster_view.h", "broker/core/tables.h", "broker/core/telemetry_share.h", "broker/core/topic_settings.h",
             "broker/core/queues/queue_plan.h", "broker/core/queues/queue_rows.h", "broker/core/queues/queue_settings.h",
             "protocol/base/base64.h", "protocol/base/crc32c.h", "protocol/base/histogram.h", "protocol/base/record_batch.h",

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "broker/core/access/denial.h"
+#include "broker/core/access/image_rights.h"
 #include "broker/core/table_feed.h"
 #include "broker/core/tables.h"
 
@@ -97,6 +98,15 @@ TEST_F(AuthWriteTest, TheCommandOfADenialIsSafeToPaste) {
   EXPECT_EQ(cure({Resource::cluster, Operation::alter}, kClusterName), "sluice auth role add admin anna");
   add({"User:*", Resource::topic, "pay", true, Operation::read, true});
   EXPECT_EQ(cure({Resource::topic, Operation::read}, "payments"), "sluice auth forget '*' --denied --consume 'pay>'");
+}
+
+TEST_F(AuthWriteTest, TheDenialOfARepositoryNamesTheOptionsForImages) {
+  ASSERT_EQ(write({{"user/anna", "{}"}}), "ok");
+  const std::string orders = repository_rule_name("shop/orders");
+  EXPECT_EQ(cure(kToPull, orders), "sluice auth allow anna --pull shop/orders");
+  EXPECT_EQ(cure(kToDeleteImages, orders), "sluice auth allow anna --own-images shop/orders");
+  add({"User:anna", Resource::topic, repository_rule_name("shop/"), true, Operation::write, true});
+  EXPECT_EQ(cure(kToPush, orders), "sluice auth forget anna --denied --push 'shop/>'");
 }
 
 TEST_F(AuthWriteTest, TheDenialOfATransactionalIdCoversItsApplication) {

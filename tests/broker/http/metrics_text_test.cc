@@ -109,6 +109,7 @@ NodeSnapshot sample_node(std::uint32_t shards) {
   node.groups.topics = {{"billing", "orders", 17, 1'500}, {"a \"b\"", "orders", 4}};
   node.groups.other_records = 5;
   node.backlogs = {{"billing", false, 17}, {"mailer", true, 0}};
+  node.buckets = {{"oci", 2048}, {"scans", 4096, -1, 100}};
   node.tls = {.connections = 21,
               .handshakes = 22,
               .failed_handshakes = 23,

@@ -1,4 +1,5 @@
 // When a shard compacts, and how a replica copies a partition whose tombstones are gone.
+#include "protocol/base/compaction_request.h"
 #include "tests/broker/shard/shard_machine.h"
 
 namespace sluice::broker {
@@ -73,6 +74,30 @@ TEST_F(Compacting, AQuietTopicLosesItsTombstonesAlsoAfterARestart) {
   m.run(Seconds(100));
   EXPECT_EQ(counters().compaction_passes, passes);
   EXPECT_EQ(m.files(ShardMachine::partition().text()).size(), 2U);
+}
+
+TEST_F(Compacting, TinyTombstonesWaitForTheLagOrForARequest) {
+  create({.max_lag_ms = 600'000});
+  const std::string large(2'000, 'x');
+  for (const char* key : {"a", "b"}) put(key, large);
+  m.run(Seconds(610));
+  put("a", {});
+  EXPECT_EQ(std::ranges::count(after(Seconds(590)), large), 2);
+  EXPECT_EQ(std::ranges::count(after(Seconds(20)), large), 1);
+  put("b", {});
+  put(kCompactNowKey, {});
+  EXPECT_EQ(std::ranges::count(after(Seconds(4)), large), 0);
+  const std::uint64_t passes = counters().compaction_passes;
+  put("c", "1");
+  m.run(Seconds(60));
+  EXPECT_EQ(counters().compaction_passes, passes) << "a request counts once";
+}
+
+TEST_F(Compacting, ATopicWithoutALimitForItsLagTakesNoRequest) {
+  create({});
+  put(kCompactNowKey, {});
+  m.run(Seconds(30));
+  EXPECT_EQ(counters().compaction_passes, 0U);
 }
 
 TEST_F(Compacting, YoungRecordsAndASmallDirtyPartWait) {

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "broker/core/access/access.h"
+#include "broker/core/access/image_rights.h"
 #include "broker/core/config_layers.h"
 #include "client/cli/auth/auth_handout.h"
 #include "client/cli/base/broker_choice.h"
@@ -43,6 +44,23 @@ TEST(AuthRights, AConsumerGetsOneGroup) {
             (RightWords{"read on topic a", "read on group g"}));
   EXPECT_EQ(operations_in(rules_to_deny(kWeb, {{consume, "a"}, {group, "g"}})), RightWords{"no read on topic a"});
   EXPECT_EQ(operations_in(rules_to_deny(kWeb, {{group, "g"}})), RightWords{"no read on group g"});
+}
+
+TEST(AuthRights, TheOptionsForImagesBuildOnEachOtherAndOpenNoTopic) {
+  const auto rights_on = [](const Grant& grant, const std::string& name) {
+    return std::ranges::count_if(std::array{broker::kToPull, broker::kToPush, broker::kToDeleteImages},
+                                 [&](Right right) { return access_of({grant}).allows(right, name); });
+  };
+  const std::string orders = broker::repository_rule_name("shop/eu/orders");
+  EXPECT_EQ(rights_on({pull, "shop/>"}, orders), 1);
+  EXPECT_EQ(rights_on({push, "shop/eu/orders"}, orders), 2);
+  EXPECT_EQ(rights_on({own_images, ">"}, orders), 3);
+  EXPECT_EQ(rights_on({own_images, "shop"}, orders), 0);
+  EXPECT_EQ(rights_on({own_images, ">"}, "objects.oci.data"), 0);
+  EXPECT_EQ(rights_on({consume, "objects.>"}, orders), 1);
+  EXPECT_EQ(operations_in(rules_to_deny(kWeb, {{push, "a"}})), RightWords{"no write on topic objects.oci.repo/a"});
+  for (const char* name : {"Shop", "shop/", "/shop", "shop:1.5", "shop/*"})
+    EXPECT_FALSE(check_grant({pull, name})) << name;
 }
 
 TEST(AuthRights, ForgettingTransactionsKeepsTheMonitor) {

@@ -91,6 +91,15 @@ TEST(Compaction, ItReadsOnlyTheHeadsOfLargeRecords) {
   EXPECT_EQ(m.shown(), "0:a=x 2:c=x 3:d=x 4:b=1");
 }
 
+TEST(Compaction, APassThatFreesNothingReadsAFiftiethOfABucket) {
+  KeyedLog m(1, {.tail_bytes = 0});
+  // Each object has seven whole chunks, and a small one at its end.
+  for (int nth = 1; nth <= 32; ++nth) m.put({{std::to_string(nth), std::string(nth % 8 == 0 ? 900 : 512U << 10, 'x')}});
+  ASSERT_TRUE(m.compact());
+  EXPECT_LT(m.store.counters().read_bytes, m.log->size_bytes() / 50);
+  EXPECT_EQ(m.log->spilled_state().segments.at(0).generation, 0U);
+}
+
 TEST(Compaction, FillersHaveALimitAndTheNotesToo) {
   KeyedLog m;
   const auto filler = encode_filler(Offset(0), Offset(kMostFillerOffsets), m.epoch);

@@ -1,0 +1,81 @@
+"""Buckets and images in the console's API, in `sluice status` and in the metrics, and their space on each replica."""
+import os
+
+from broker import wait_until
+from console_api import ConsoleSetUp
+from nodes import NodesTest, probe
+from registries import GuardedRegistryTest, digest_of
+
+MIB = 1 << 20
+
+
+class Listings(ConsoleSetUp, GuardedRegistryTest):
+    def test_the_list_follows_the_index_and_a_bucket_that_is_made_anew(self):
+        api = self.api_of(self.node, self.admin_secret)
+
+        def listed(**more):
+            answer = wait_until(lambda: (one := api.read("objects", bucket="scans", **more))["complete"] and one, "the index is read")
+            return [(one["name"], one["bytes"], one["digest"]) for one in answer["items"]]
+        for name in ("objects.plain.index", "objects.plain.data"):
+            self.local(f"topic create {name}")
+        self.assertEqual([api.call("GET", "objects", bucket=name)[0] for name in ("scans", "plain", "a.b")], [404, 404, 400])
+        self.assertEqual(api.read("images")["items"], [])
+        self.local("bucket create scans --max-size 1GiB --ttl 1h")
+        self.assertEqual([(one["name"], one["max_bytes"], one["ttl_ms"]) for one in api.read("buckets")["items"]], [("scans", 1 << 30, 3_600_000)])
+        self.assertEqual(listed(), [])
+        for name in "ab":
+            self.local(f"object put scans/{name} -", given=b"old")
+        self.assertEqual(listed(find="B"), [("b", 3, digest_of(b"old"))])
+        self.local("object put scans/a -", given=b"newer")
+        self.local("object remove scans/b")
+        self.assertEqual(listed(), [("a", 5, digest_of(b"newer"))])
+        self.local("bucket delete scans --yes")
+        self.local("object put scans/c - --create")
+        self.assertEqual(listed(), [("c", 0, digest_of(b""))])
+
+    def test_rights_decide_about_buckets_images_and_instances(self):
+        pusher = self.client_of(self.registry(), "ci --push 'shop/>'")
+        for tag in "1", "2":
+            pusher.push("shop/orders", tag, tag.encode())
+        self.local("service register orders --address 127.0.0.1:1 --version 1")
+        api = self.api_of(self.node, self.user("viewer --own-images '>'"))
+        self.assertEqual(api.read("buckets")["items"], [])
+        for (status, answer), cure in ((api.call("GET", "images"), "objects.oci.index"), (api.call("GET", "objects", bucket="scans"), "'objects.scans.>'")):
+            self.assertEqual((status, answer["command"]), (403, f"sluice auth allow viewer --consume {cure}"))
+
+        def images():
+            answer = api.read("images")
+            return [(one["tag"], one["by"], one["instances"]) for one in answer["items"]], answer["instances_complete"]
+        self.local("auth allow viewer --consume objects.oci.index")
+        self.assertEqual([(one["name"], one["used_bytes"]) for one in api.read("buckets")["items"]], [("oci", None)])
+        self.assertEqual(images(), ([("2", "ci", 0), ("1", "ci", 0)], False))
+        self.local("auth allow viewer --call '>'")
+        self.assertEqual(images(), ([("1", "ci", 1), ("2", "ci", 0)], True))
+
+
+class Space(ConsoleSetUp, NodesTest):
+    def problems(self):
+        return [(one["code"], one["subject"]) for one in self.run_cli("status", "--output", "json").json()["problems"]]
+
+    @staticmethod
+    def stored_bytes(node):
+        try:
+            return sum(file.stat().st_blocks * 512 for folder in node.partition_directories() for file in folder.glob("*.log"))
+        except FileNotFoundError:
+            return Space.stored_bytes(node)
+
+    def test_a_full_bucket_is_a_problem_until_a_removal_frees_all_replicas(self):
+        self.machine()
+        nodes, content = self.grow(), os.urandom(11 * MIB)
+        self.ok("bucket", "create", "scans", "--max-size", "12MiB")
+        self.ok("object", "put", "scans/a", "-", given=content)
+        wait_until(lambda: ("bucket_nearly_full", "scans") in self.problems(), "the problem")
+        wait_until(lambda: 'sluice_bucket_used_bytes{bucket="scans"} 115' in probe(nodes[1].metrics_address, "/metrics")[1], "the metric")
+        for node in nodes:
+            self.assertEqual(self.api_of(node).read("objects", bucket="scans")["object_bytes"], len(content))
+            wait_until(lambda node=node: self.stored_bytes(node) > 4 * MIB, "the chunks are in segments")
+        self.ok("object", "remove", "scans/a")
+        self.ok("object", "collect", "scans", "--now")
+        wait_until(lambda: all(self.stored_bytes(node) < MIB for node in nodes), "the files are gone")
+        wait_until(lambda: ("bucket_nearly_full", "scans") not in self.problems(), "the problem ends")
+        self.ok("object", "put", "scans/b", "-", given=content)
