@@ -48,6 +48,8 @@ class Exchange {
   /// Asks for the next piece of the request's body. `pulled` runs inside this call if a piece is there. The first pull
   /// sends `100 Continue` to a client that waits for it.
   virtual void pull(Pulled pulled) = 0;
+  /// Lets the client send up to 1 MiB ahead, which a distant one needs for its speed. The handler limits such exchanges.
+  virtual void expect_long_body() {}
   /// Prepares the head, which goes out with the first write(). `fields` have no connection fields, except with the
   /// status 101. After that status, pull() and write() carry the bytes of the tunnel.
   virtual void answer(int status, const Fields& fields, Length length) = 0;

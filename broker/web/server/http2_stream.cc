@@ -96,6 +96,12 @@ void Http2Stream::pull(Pulled pulled) {
   deliver();
 }
 
+void Http2Stream::expect_long_body() {
+  if (state_ != State::serving || is_received_) return;
+  nghttp2_session_set_local_window_size(link_.session, NGHTTP2_FLAG_NONE, id_, 1 << 20);
+  link_.wake();
+}
+
 std::string Http2Stream::take_input() {
   if (!input_.empty() && !is_received_) {
     nghttp2_session_consume_stream(link_.session, id_, input_.size());

@@ -53,6 +53,7 @@ class Http2Stream final : Exchange {
   const Head& request() const override { return request_; }
   const Peer& peer() const override { return link_.connection.peer(); }
   void pull(Pulled pulled) override;
+  void expect_long_body() override;
   void answer(int status, const Fields& fields, Length length) override;
   void write(std::string_view piece, bool last) override;
   void write_last(std::string_view piece, const Fields& trailers) override;

@@ -62,7 +62,8 @@ void ServerConnection::on_input() {
     return wire_.receive();
   }
   if (kPreface.starts_with(first)) return wire_.receive_more();
-  if (is_no_http(first)) return close();
+  // Clients of registries try TLS first. Some change to plaintext only after an answer of HTTP.
+  if (!first.starts_with(kHandshake) && is_no_http(first)) return close();
   peer_.certificates = wire_.stream()->peer_certificates();
   session_ = first.starts_with(kPreface) ? make_http2_session(*this) : make_http1_session(*this);
   if (winds_down()) session_->wind_down();
