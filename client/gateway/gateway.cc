@@ -4,6 +4,7 @@
 
 #include "client/gateway/otlp/receiver.h"
 #include "client/gateway/presence.h"
+#include "client/gateway/registry/registry.h"
 #include "client/gateway/routing/admission.h"
 #include "client/gateway/routing/routes.h"
 #include "client/gateway/visits/cors.h"
@@ -18,6 +19,10 @@ class WiredGateway final : public Gateway {
       : context_(std::move(context)), server_(server), events_(std::move(events)) {
     next_look_.set(kLookEvery);
     if (!context_.options.otlp_listen.empty()) otlp_.emplace(desk_, admission_, users_, cut_off_);
+    if (!context_.options.registry.listen.empty())
+      registry_ = registry::Registry::make(desk_, admission_, users_, [this] {
+        if (may_run()) check_readiness();
+      });
   }
 
   void serve(web::Exchange& exchange) override {
@@ -33,6 +38,7 @@ class WiredGateway final : public Gateway {
                                  std::string(why));
   }
   void serve_otlp(web::Exchange& exchange) override { otlp_->serve(exchange); }
+  void serve_registry(web::Exchange& exchange) override { registry_->serve(exchange); }
 
   bool is_ready() const override { return is_ready_ && !is_administrator_; }
 
@@ -47,6 +53,7 @@ class WiredGateway final : public Gateway {
     all.unanswered = unanswered_calls(visits_);
     all.otlp_listen = context_.options.otlp_listen;
     if (otlp_) all.otlp = otlp_->figures();
+    if (registry_) registry_->add_figures(all);
     return all;
   }
 
@@ -139,6 +146,7 @@ class WiredGateway final : public Gateway {
 
   void check_readiness() {
     if (is_ready_ || !definitions_.has_rows() || !(users_.has_rows() || users_.is_refused())) return;
+    if (registry_ && !registry_->has_started()) return;
     is_ready_ = true;
     if (context_.options.access_log) desk_.log.open();
     presence_.enter(Presence::State::up);
@@ -181,6 +189,7 @@ class WiredGateway final : public Gateway {
   Roster<Visit> visits_;
   ProblemSlot cut_off_{context_.problems};
   std::optional<otlp::Receiver> otlp_;
+  std::unique_ptr<registry::Registry> registry_;
   web::Deadline next_look_{context_.clock, [this] { look(); }};
   web::Lifetime life_;
 };

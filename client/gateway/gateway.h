@@ -27,6 +27,8 @@ class Gateway : public web::Handler {
 
   /// Only while it is ready, and only with Options::otlp_listen.
   virtual void serve_otlp(web::Exchange& exchange) = 0;
+  /// Only while it is ready, and only with RegistryOptions::listen.
+  virtual void serve_registry(web::Exchange& exchange) = 0;
 
   virtual bool is_ready() const = 0;
   virtual Figures figures() = 0;

@@ -46,7 +46,8 @@ void Presence::enter(State state) {
 void Presence::register_instance() {
   if (state_ != State::up) return;
   RegisterOptions instance{.name = context_.options.names.set, .version = kVersion, .id = id_};
-  if (const auto url = web::parse_url(context_.options.listen.empty() ? "" : context_.options.listen.front())) {
+  const auto& urls = context_.options.listen.empty() ? context_.options.registry.listen : context_.options.listen;
+  if (const auto url = web::parse_url(urls.empty() ? "" : urls.front())) {
     instance.port = url->port;
     if (url->host != "0.0.0.0" && url->host != "::") instance.host = url->host;
   }

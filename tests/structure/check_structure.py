@@ -45,7 +45,7 @@ PARTS = {
     "broker/service": [["cluster", "requests"], ["balance", "records", "tables"], ["access", "locks", "nodes", "registry", "topics"],
                        ["groups", "subscriptions"], ["spool", "transactions"], ["work"], ["jobs"], ["queues"], ["shard_services"], ["search"], ["console"]],
     "client/gateway": [["definitions", "exports"], ["base"], ["alerts", "logins"], ["metering"], ["visits"], ["targets", "streams"], ["webhooks"],
-                       ["routing", "presence"], ["otlp"], ["gateway"], ["program"]],
+                       ["routing", "presence"], ["otlp", "registry"], ["gateway"], ["program"]],
 }
 PART_LEVEL = {f"{folder}/{part}": level for folder, order in PARTS.items() for level, parts in enumerate(order) for part in parts}
 ALONE = {"raft.h": "broker/raft", "asio.hpp": "broker/net", "asio/": "broker/net", "liburing.h": "storage/io",

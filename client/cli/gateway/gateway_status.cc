@@ -102,12 +102,39 @@ ordered_json otlp_json(const gateway::Figures& figures) {
   return json;
 }
 
+/// Empty: no gateway has a registry.
+std::string registries_text(const Session& session, const SetSurvey& survey) {
+  std::vector<std::vector<std::string>> rows;
+  for (const auto& [id, one] : survey.gateways)
+    if (!one.registry_listen.empty())
+      rows.push_back({visible(fmt::format("{}", fmt::join(one.registry_listen, " "))), visible(id),
+                      count_text(one.registry.calls), count_text(one.registry.failed), count_text(one.transfers.active),
+                      count_text(one.transfers.waiting), refusals_text(one.registry.refusals)});
+  if (rows.empty()) return {};
+  return table({{"REGISTRY"},
+                {"GATEWAY"},
+                {"CALLS", true},
+                {"FAILED", true},
+                {"TRANSFERS", true},
+                {"WAITING", true},
+                {"REFUSED"}},
+               std::move(rows), session.terminal.colour_out) +
+         "\n";
+}
+
+ordered_json registry_json(const gateway::Figures& figures) {
+  return {{"listen", figures.registry_listen},          {"calls", figures.registry.calls},
+          {"failed", figures.registry.failed},          {"refusals", figures.registry.refusals},
+          {"transfers", figures.transfers.active},      {"waiting_transfers", figures.transfers.waiting},
+          {"pushed_bytes", figures.transfers.bytes_in}, {"pulled_bytes", figures.transfers.bytes_out}};
+}
+
 std::string survey_text(const GatewaySet& set, const SetSurvey& survey) {
   std::string text;
   if (!survey.gateways.empty()) text += gateways_table(set.session, survey) + "\n";
   if (!survey.routes.empty()) text += route_figures_table(set.session, survey) + "\n";
   if (!survey.webhooks.empty()) text += webhooks_table(set.session, survey.webhooks, survey.queues) + "\n";
-  text += otlp_text(set.session, survey);
+  text += otlp_text(set.session, survey) + registries_text(set.session, survey);
   if (survey.problems.empty())
     text += survey.gateways.empty() ? fmt::format("No gateway runs. `sluice-gateway{}` starts one.\n", set.names.flag())
                                     : "All is well.\n";
@@ -141,6 +168,7 @@ ordered_json survey_json(const GatewaySet& set, const SetSurvey& survey) {
                                     {"dropped_log_records", one.dropped_log_records},
                                     {"calls_without_route", one.without_route.calls}});
     if (!one.otlp.empty()) json["gateways"].back()["otlp"] = otlp_json(one);
+    if (!one.registry_listen.empty()) json["gateways"].back()["registry"] = registry_json(one);
   }
   for (const auto& [name, route] : survey.routes) {
     const gateway::RouteFigures sum = survey.figures_of_route(name);

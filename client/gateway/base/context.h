@@ -31,6 +31,13 @@ struct Bounds {
   std::size_t calls_of_a_service = 1'024;
   std::size_t ring_bytes = 16U << 20, all_rings_bytes = 256U << 20, catching_up = 64;
   std::size_t buckets = 1'000'000, tokens = 100'000, metered_callers = 100'000;
+  std::size_t transfers = 64;
+};
+
+struct RegistryOptions {
+  std::vector<std::string> listen = {};  ///< URLs; empty: the gateway has no registry
+  std::vector<std::string> movable_tags = {"latest", "sha256-*", "*cache"};
+  Millis collect_every = std::chrono::hours(1);
 };
 
 struct Options {
@@ -44,6 +51,7 @@ struct Options {
   bool access_log = true;
   Bounds bounds = {};
   std::string alerts_id = {};  ///< the other gateways ask for its alerts by this word; empty: it posts none
+  RegistryOptions registry = {};
 };
 
 /// The way from any thread to the loop. It drops work that comes after the loop's end.
@@ -64,6 +72,7 @@ struct Seams {
 /// Each job has its own connections, because one slowed frame delays a whole connection.
 struct Clients {
   Client control, publishing, reading, logs;
+  Client images = {};  ///< only with a registry
 };
 
 struct Context {

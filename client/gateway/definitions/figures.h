@@ -48,6 +48,15 @@ struct OtlpFigures {
   std::int64_t last_error_ms = 0;
 };
 
+/// The calls of the registry have this route in the access log and the metrics. No real route can have the name.
+inline constexpr const char* kRegistryRoute = ":registry";
+
+/// Of the registry.
+struct TransferFigures {
+  std::uint64_t active = 0, waiting = 0;
+  std::uint64_t bytes_in = 0, bytes_out = 0;  ///< of blobs and manifests, since the gateway's start
+};
+
 /// Calls of the same age in seconds, to which an instance has not begun to answer for kUnansweredAfterMs or longer. The
 /// access log has them only at their end, which is too late for `sluice rollout`.
 struct UnansweredCalls {
@@ -65,10 +74,14 @@ struct Figures {
   std::map<std::string, RouteFigures> routes = {};  ///< a record has the 300 busiest that had calls
   RouteFigures without_route = {};
   std::map<std::string, WebhookFigures> webhooks = {};
-  std::vector<std::string> otlp_listen = {};     ///< URLs
-  std::map<std::string, OtlpFigures> otlp = {};  ///< by signal; `unknown` has the requests with another path
-  std::vector<Problem> problems = {};            ///< a record has up to 100, errors first
-  std::vector<UnansweredCalls> unanswered = {};  ///< a record has the 300 youngest
+  std::vector<std::string> otlp_listen = {};      ///< URLs
+  std::map<std::string, OtlpFigures> otlp = {};   ///< by signal; `unknown` has the requests with another path
+  std::vector<Problem> problems = {};             ///< a record has up to 100, errors first
+  std::vector<UnansweredCalls> unanswered = {};   ///< a record has the 300 youngest
+  std::vector<std::string> registry_listen = {};  ///< URLs
+  RouteFigures registry = {};
+  TransferFigures transfers = {};
+  std::uint64_t collections = 0;  ///< of the registry's garbage
 };
 
 std::string encode_figures(const Figures& figures);

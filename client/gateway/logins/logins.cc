@@ -99,7 +99,7 @@ broker::CheckedIdentity Logins::prove(Credential credential, WallTime now) const
   if (credential.form == Credential::Form::basic) {
     const auto [user, password] = parts_of_basic(credential.text);
     auto identity = prove_bearer(password, now);
-    if (identity && !user.empty() && user != identity->user)
+    if (identity && !user.empty() && user != identity->user && user != identity->issuer)
       return wrong_credential("the secret is that of another user");
     return identity;
   }

@@ -7,15 +7,31 @@
 
 #include "broker/web/grpc_frame.h"
 #include "client/gateway/targets/held_body.h"
+#include "client/telemetry/topics.h"
+#include "protocol/base/shell_word.h"
 
 namespace sluice::gateway::otlp {
 namespace {
 
 constexpr Refusal kLargeRequest{413, refusals::kLargeBody.reason, kTooLarge},
+    kNoLogin{401, refusals::kLoginRequired.reason,
+             "Send a valid secret or token: OTEL_EXPORTER_OTLP_HEADERS=Authorization=Bearer%20SECRET"},
     kNotStored{503, refusals::kUnavailable.reason,
                "The broker has not confirmed the records. Try again. `sluice gateway status` has the cause."},
     kNoRoom{503, "disk_nearly_full", "A disk of the broker is nearly full, so it takes no telemetry. Try again later."},
     kBusy{503, refusals::kOverloaded.reason, "The gateway holds as many export requests as it may. Try again."};
+constexpr Right kToProduce{Resource::topic, Operation::write};
+
+bool may_write(const BrokerLogin& sender, std::string_view service) {
+  return sender.access->allows(kToProduce, std::string(telemetry::kLogTopics).append(service));
+}
+
+/// The reason for a rejection, with the command that grants the right.
+std::string lacks_right_for(const Caller& caller, std::string_view service) {
+  return fmt::format("{0} may not send for the service {1}. `sluice auth allow {2} --produce {3}{1}` grants that.",
+                     caller.principal, service, shell_word(caller.principal.substr(broker::kUserPrefix.size())),
+                     telemetry::kLogTopics);
+}
 
 }  // namespace
 
@@ -62,7 +78,7 @@ void ExportCall::begin() {
   const auto form = form_of(exchange_.request());
   if (!form) return refuse(form.error());
   form_ = *form;
-  const auto sender = receiver_.senders_.identify(exchange_);
+  const auto sender = receiver_.senders_.identify(exchange_, kNoLogin);
   if (!sender) return refuse(sender.error().refusal, sender.error().cause);
   if (exchange_.request().length.value_or(0) > most_body_bytes()) return refuse(kLargeRequest);
   deadline_.set(std::chrono::seconds(30));
@@ -133,14 +149,14 @@ void ExportCall::on_decoded(const base::Result<void>& decoded) {
   const Split& made = cargo_->split;
   if (!cargo_->memory.take(std::max(cargo_->request.capacity(), room_) - room_ + made.bytes)) return refuse(kBusy);
   // The login may have ended while the body came.
-  const auto sender = receiver_.senders_.identify(exchange_);
+  const auto sender = receiver_.senders_.identify(exchange_, kNoLogin);
   if (!sender) return refuse(sender.error().refusal, sender.error().cause);
   rejections_ = made.rejections;
   for (const RecordPlan& plan : made.records) unstored_.push_back(&plan);
   std::map<std::string_view, std::string> denied;
-  if (form_.signal != Signal::metrics || !sender->may_write_any())
+  if (form_.signal != Signal::metrics || !sender->access->allows_below(kToProduce, telemetry::kLogTopics))
     for (const std::string& service : made.services)
-      if (!sender->may_write(service)) denied.emplace(service, sender->lacks_right_for(service));
+      if (!may_write(*sender, service)) denied.emplace(service, lacks_right_for(*sender->caller, service));
   reject_services(denied);
   when_late_ = kNotStored;
   deadline_.set(kPatience + Millis(500));  // the producer's own error comes first, and says more

@@ -8,11 +8,11 @@
 #include <optional>
 #include <string>
 
+#include "client/gateway/base/side_thread.h"
 #include "client/gateway/exports/split.h"
 #include "client/gateway/otlp/disk_watch.h"
-#include "client/gateway/otlp/senders.h"
-#include "client/gateway/otlp/side_thread.h"
 #include "client/gateway/otlp/topic_keeper.h"
+#include "client/gateway/routing/broker_logins.h"
 #include "client/gateway/targets/budget.h"
 
 namespace sluice::gateway::otlp {
@@ -36,7 +36,7 @@ class Receiver {
   const Producer& producer();
 
   const Context& context_;
-  Senders senders_;
+  BrokerLogins senders_;
   const ProblemSlot& broker_away_;
   const Budget memory_{context_.options.bounds.otlp_bytes};
   Roster<RosterEntry> awaiting_thread_, awaiting_topics_;  ///< of ExportCall

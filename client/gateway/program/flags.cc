@@ -9,6 +9,7 @@
 #include "broker/net/tls.h"
 #include "broker/web/fields.h"
 #include "client/gateway/base/duration.h"
+#include "client/images/names.h"
 #include "protocol/base/log_level.h"
 #include "protocol/base/saved_text.h"
 #include "protocol/base/version.h"
@@ -45,6 +46,19 @@ Take into_otlp_addresses(std::vector<broker::HostPort>& list) {
                   quote(value) + " is no host. Write one such as 127.0.0.1, or 127.0.0.1:4318 for one port");
     if (value.find(':') != std::string::npos && !value.ends_with(']')) return add(value);
     return add(value + ":4318").and_then([&] { return add(value + ":4317"); });
+  };
+}
+/// The first use replaces the default.
+Take into_tag_patterns(std::vector<std::string>& list) {
+  return [&list, is_first = true](std::string_view value) mutable -> base::Result<void> {
+    if (std::exchange(is_first, false)) list.clear();
+    while (!value.empty()) {
+      std::string tag = list.emplace_back(web::take_item(value));
+      std::ranges::replace(tag, '*', 'x');
+      if (!images::check_tag(tag))
+        return fail(Errc::config, quote(list.back()) + " is no pattern of tags. Write a list such as 'latest,dev-*'");
+    }
+    return {};
   };
 }
 Take into_ranges(std::vector<web::IpRange>& list) {
@@ -102,6 +116,12 @@ std::vector<FlagRow> rows_of(Flags& flags, std::string& broker) {
       {"--otlp", "HOST[:PORT]",
        "takes OpenTelemetry's logs, spans and metrics at the ports 4318 and 4317, or at PORT; may be repeated [none]",
        into_otlp_addresses(flags.otlp)},
+      {"--registry", "HOST:PORT", "serves a registry of images, for docker, podman and helm; may be repeated [none]",
+       into_addresses(flags.registry)},
+      {"--movable-tags", "PATTERNS", "the only tags that a push may move; '' for none [latest,sha256-*,*cache]",
+       into_tag_patterns(options.registry.movable_tags)},
+      {"--collect-every", "DURATION", "how often the registry collects garbage, at least 100ms [1h]",
+       into_duration(options.registry.collect_every)},
       {"--reuse-port", nullptr, "share the callers' ports with other gateways on this machine, to use more cores",
        into_switch(flags.reuse_port, true)},
       {"--tls-cert", "FILE",
@@ -180,7 +200,12 @@ base::Result<std::optional<Flags>> completed(Flags flags, std::string_view broke
     flags.brokers.emplace_back(std::exchange(broker, {}));
   while (!broker.empty()) flags.brokers.emplace_back(web::take_item(broker));
   if (flags.brokers.empty()) flags.brokers = ClientOptions().brokers;
-  if (flags.listen.empty() && flags.client_cert_listen.empty()) flags.listen = {{"127.0.0.1", 8000}};
+  if (flags.listen.empty() && flags.client_cert_listen.empty()) {
+    flags.listen = {{"127.0.0.1", 8000}};
+    flags.needs_listen = flags.registry.empty();
+  }
+  if (flags.options.registry.collect_every < Millis(100))
+    return fail(Errc::config, "--collect-every must be at least 100ms");
   if (const auto named = check_set_name(flags.options.names.set); !named)
     return fail(Errc::config, "--name: " + named.error().message);
   if (!flags.cache_dir.empty()) flags.cache_dir += "/" + flags.options.names.set;

@@ -63,6 +63,14 @@ std::string metrics_page(const Figures& figures, const alerts::Counts& alerts) {
     for (const auto& [reason, requests] : counts.refusals)
       add("otlp_refusals_total", "Export requests that got an error.", requests, {label[0], {"reason", reason}});
   }
+  if (!figures.registry_listen.empty()) {
+    add_route(kRegistryRoute, figures.registry);
+    add("registry_transfers", "Uploads and downloads under way.", figures.transfers.active);
+    add("registry_waiting_transfers", "Transfers that wait for their turn.", figures.transfers.waiting);
+    add("registry_pushed_bytes_total", "Received bytes of blobs and manifests.", figures.transfers.bytes_in);
+    add("registry_pulled_bytes_total", "Sent bytes of blobs and manifests.", figures.transfers.bytes_out);
+    add("registry_collections_total", "Finished collections of garbage.", figures.collections);
+  }
   std::map<std::string, int> problems;
   for (const Problem& problem : figures.problems) ++problems[problem.code];
   for (const auto& [code, count] : problems) add("problems", "Present problems.", count, {{"code", code}});

@@ -7,11 +7,14 @@
 #include "client/gateway/otlp/protocol.h"
 #include "client/gateway/program/kept_usage.h"
 #include "client/gateway/program/metrics_page.h"
+#include "client/gateway/registry/failure.h"
 
 namespace sluice::gateway {
 
 Process::Process(Flags flags, std::shared_ptr<CertificateFiles> certificates)
     : flags_(std::move(flags)),
+      otlp_front_(front_, &Gateway::serve_otlp, otlp::answer_refusal),
+      registry_front_(front_, &Gateway::serve_registry, registry::answer_refusal),
       server_(loop_->events, {flags_.max_connections, flags_.max_address_connections, flags_.options.trusted_proxies},
               front_),
       admin_server_(loop_->events, {.most_connections = 32}, admin_pages_) {
@@ -23,11 +26,16 @@ Process::Process(Flags flags, std::shared_ptr<CertificateFiles> certificates)
 
 base::Result<void> Process::listen() {
   for (const auto& address : flags_.listen)
-    if (auto done = listen_at(address, "listen", front_, tls_ ? &*tls_ : nullptr); !done) return done;
+    if (auto done = listen_at(address, "listen", front_, tls_ ? &*tls_ : nullptr); !done) {
+      if (flags_.needs_listen || done.error().code != Errc::in_use) return done;
+      log_warn("the port {} is in use, so this gateway serves no routes. --listen names another port", address.port);
+    }
   for (const auto& address : flags_.client_cert_listen)
     if (auto done = listen_at(address, "client-cert-listen", front_, &*tls_with_certificates_); !done) return done;
   for (const auto& address : flags_.otlp)
     if (auto done = listen_at(address, "otlp", otlp_front_, tls_ ? &*tls_ : nullptr); !done) return done;
+  for (const auto& address : flags_.registry)
+    if (auto done = listen_at(address, "registry", registry_front_, tls_ ? &*tls_ : nullptr); !done) return done;
   for (const auto& address : flags_.admin_listen)
     if (auto done = listen_at(address, "admin-listen", admin_pages_, nullptr); !done) return done;
   return {};
@@ -45,7 +53,9 @@ base::Result<void> Process::listen_at(const broker::HostPort& address, std::stri
       broker::host_port_text(address.host.empty() ? "0.0.0.0" : address.host, (*listener)->port());
   ready_line_ += fmt::format(" {}={}", label, place);
   log_info("--{} is at {}", label, place);
-  auto& urls = &handler == &otlp_front_ ? flags_.options.otlp_listen : flags_.options.listen;
+  auto& urls = &handler == &otlp_front_       ? flags_.options.otlp_listen
+               : &handler == &registry_front_ ? flags_.options.registry.listen
+                                              : flags_.options.listen;
   if (is_for_callers) urls.push_back((tls != nullptr ? "https://" : "http://") + place);
   web::BeginTls begin_tls;
   if (tls != nullptr)
@@ -64,12 +74,13 @@ void Process::open_ports() {
 
 base::Result<void> Process::run() {
   loop_->events.call_after(std::chrono::seconds(5), [this] { open_ports(); });
-  const std::pair<Client*, const char*> jobs[] = {{&clients_.control, "control"},
-                                                  {&clients_.publishing, "publishing"},
-                                                  {&clients_.reading, "reading"},
-                                                  {&clients_.logs, "logs"}};
+  std::vector<std::pair<Client*, const char*>> jobs = {{&clients_.control, "control"},
+                                                       {&clients_.publishing, "publishing"},
+                                                       {&clients_.reading, "reading"},
+                                                       {&clients_.logs, "logs"}};
+  if (!flags_.registry.empty()) jobs.emplace_back(&clients_.images, "images");
   begin_alerts();
-  missing_clients_ = std::size(jobs);
+  missing_clients_ = static_cast<int>(jobs.size());
   for (const auto& [client, job] : jobs) connect(*client, job);
   broker::tell_service_manager("READY=1");  // it may wait for its broker for longer than a start may take
   loop_->events.run();
@@ -193,13 +204,13 @@ void Process::Front::refuse(web::Exchange& exchange, int status, std::string_vie
   gateway ? gateway->refuse(exchange, status, why) : refuse_as_starting(exchange, random);
 }
 
-void Process::OtlpFront::serve(web::Exchange& exchange) {
-  if (front.gateway && front.gateway->is_ready()) return front.gateway->serve_otlp(exchange);
+void Process::SideFront::serve(web::Exchange& exchange) {
+  if (front.gateway && front.gateway->is_ready()) return (*front.gateway.*serves)(exchange);
   refuse(exchange, 503, "The gateway waits for its broker. Try again.");
 }
 
-void Process::OtlpFront::refuse(web::Exchange& exchange, int status, std::string_view why) {
-  otlp::answer_refusal(exchange, {status, {}, why});
+void Process::SideFront::refuse(web::Exchange& exchange, int status, std::string_view why) {
+  refuses(exchange, {status, {}, why});
 }
 
 void Process::AdminPages::serve(web::Exchange& exchange) {

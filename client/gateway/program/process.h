@@ -14,6 +14,7 @@
 #include "client/gateway/gateway.h"
 #include "client/gateway/program/certificate_files.h"
 #include "client/gateway/program/flags.h"
+#include "client/gateway/visits/refusal.h"
 #include "protocol/sasl/crypto.h"
 
 namespace sluice::gateway {
@@ -44,11 +45,16 @@ class Process {
     sasl::SecureRandom random;
     std::unique_ptr<Gateway> gateway;
   };
-  struct OtlpFront final : web::Handler {
-    explicit OtlpFront(const Front& of) : front(of) {}
+  /// Of ports with a protocol of their own.
+  struct SideFront final : web::Handler {
+    using Serve = void (Gateway::*)(web::Exchange&);
+    using Refuse = void (*)(web::Exchange&, const Refusal&);
+    SideFront(const Front& of, Serve serving, Refuse refusing) : front(of), serves(serving), refuses(refusing) {}
     void serve(web::Exchange& exchange) override;
     void refuse(web::Exchange& exchange, int status, std::string_view why) override;
     const Front& front;
+    const Serve serves;
+    const Refuse refuses;
   };
   struct Port {
     std::unique_ptr<broker::Listener> listener;
@@ -82,7 +88,7 @@ class Process {
   Clients clients_;
   int missing_clients_ = 0;
   Front front_;
-  OtlpFront otlp_front_{front_};
+  SideFront otlp_front_, registry_front_;
   std::unique_ptr<alerts::Alerter> alerter_;
   AdminPages admin_pages_{*this};
   web::Server server_, admin_server_;

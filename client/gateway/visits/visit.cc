@@ -78,14 +78,22 @@ void Visit::reply(WholeAnswer whole) {
   write(whole.body, true);
 }
 
-void Visit::refuse(const Refusal& refusal, std::string detail, web::Fields fields) {
-  reason_ = refusal.reason;
+bool Visit::note_refusal(int status, std::string_view reason, std::string detail) {
+  reason_ = reason;
   detail_ = std::move(detail);
-  if (is_answered()) {
-    route->counts->count_error(status_ < 500 && refusal.status >= 500, reason_);
-    return exchange.abort();
-  }
-  count(refusal.status);
+  count(status);
+  if (!is_answered()) return true;
+  route->counts->count_error(status_ < 500 && status >= 500, reason_);
+  exchange.abort();
+  return false;
+}
+
+void Visit::refuse_with(WholeAnswer whole, std::string_view reason, std::string detail) {
+  if (note_refusal(whole.status, reason, std::move(detail))) reply(std::move(whole));
+}
+
+void Visit::refuse(const Refusal& refusal, std::string detail, web::Fields fields) {
+  if (!note_refusal(refusal.status, refusal.reason, std::move(detail))) return;
   const bool is_stream = route && route->target ? !route->given.stream.empty() : asks_for_events(request());
   reply(is_stream && is_passing(refusal) ? retry_answer_for(refusal, desk.random.next(), std::move(fields))
                                          : answer_for(refusal, trace.id(), std::move(fields)));

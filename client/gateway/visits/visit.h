@@ -64,6 +64,8 @@ class Visit final : public web::Task, public RosterEntry {
   Nanos age() const { return desk.context.clock.steady() - began_; }
   /// Only the access log gets `detail`. An answer that has begun is cut off.
   void refuse(const Refusal& refusal, std::string detail = {}, web::Fields fields = {});
+  /// The same, for a port whose errors have another form. `reason` must outlive the visit.
+  void refuse_with(WholeAnswer whole, std::string_view reason, std::string detail);
   /// The target has got these bytes of the body.
   void count_input(std::size_t bytes);
 
@@ -92,6 +94,8 @@ class Visit final : public web::Task, public RosterEntry {
 
  private:
   void count(int status);
+  /// Returns false if the answer has begun, and cuts that off.
+  bool note_refusal(int status, std::string_view reason, std::string detail);
   void plan_end();
 
   const SteadyTime began_;

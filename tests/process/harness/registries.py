@@ -98,6 +98,11 @@ class RegistryTest(GatewayTest):
         """Starts a gateway, and returns a client without a login."""
         return Registry(self.gateway("--registry", "127.0.0.1:0", *flags, **more))
 
+    def rows(self, prefix):
+        """The keys of the bucket's index."""
+        values = {one["key"]: one["value"] for one in self.records("objects.oci.index")}
+        return sorted(key for key, value in values.items() if value is not None and key.startswith(prefix))
+
     def assert_error(self, answer, status, code, *says):
         error = expect(answer, status).json()["errors"][0]
         self.assertEqual(error["code"], code, error)

@@ -1,8 +1,8 @@
-#include "client/gateway/otlp/side_thread.h"
+#include "client/gateway/base/side_thread.h"
 
 #include "protocol/base/start_thread.h"
 
-namespace sluice::gateway::otlp {
+namespace sluice::gateway {
 
 SideThread::~SideThread() {
   {
@@ -23,7 +23,7 @@ base::Result<void> SideThread::run(UniqueFunction<void()> job) {
   }
   {
     const std::lock_guard lock(mutex_);
-    job_ = std::move(job);
+    jobs_.push_back(std::move(job));
   }
   changed_.notify_one();
   return {};
@@ -31,8 +31,11 @@ base::Result<void> SideThread::run(UniqueFunction<void()> job) {
 
 UniqueFunction<void()> SideThread::await_job() {
   std::unique_lock lock(mutex_);
-  changed_.wait(lock, [this] { return ends_ || job_; });
-  return std::exchange(job_, nullptr);
+  changed_.wait(lock, [this] { return ends_ || !jobs_.empty(); });
+  if (ends_) return nullptr;
+  UniqueFunction<void()> job = std::move(jobs_.front());
+  jobs_.pop_front();
+  return job;
 }
 
-}  // namespace sluice::gateway::otlp
+}  // namespace sluice::gateway

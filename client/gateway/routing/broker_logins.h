@@ -1,6 +1,8 @@
-// Finds out who sends an export request, and for which services. The answers are those that the broker would give.
+// Finds out who sends a request to a port without routes, and with which rights. The answers are those that the broker
+// would give.
 //
-// Invariants: without a recent copy of the users, nobody passes. Thread safety: the loop's thread. Owner: Receiver.
+// Invariants: without a recent copy of the users, nobody passes. Thread safety: the loop's thread. Owners: the receiver
+// of OTLP, and the registry.
 #pragma once
 
 #include <optional>
@@ -8,17 +10,12 @@
 
 #include "client/gateway/routing/admission.h"
 
-namespace sluice::gateway::otlp {
+namespace sluice::gateway {
 
 /// It is valid until the loop's next turn.
-struct Sender {
+struct BrokerLogin {
   CallerPtr caller;  ///< null: the broker is open
   const broker::Access* access = nullptr;
-
-  bool may_write(std::string_view service) const;
-  bool may_write_any() const;
-  /// The reason for a rejection, with the command that grants the right.
-  std::string lacks_right_for(std::string_view service) const;
 };
 
 struct Stranger {
@@ -26,14 +23,15 @@ struct Stranger {
   std::string cause = {};  ///< only for the operator
 };
 
-class Senders {
+class BrokerLogins {
  public:
-  Senders(Desk& desk, Admission& admission, const FollowedKeys& auth)
+  BrokerLogins(Desk& desk, Admission& admission, const FollowedKeys& auth)
       : desk_(desk), admission_(admission), auth_(auth) {
     ask_for_policy();
   }
 
-  tl::expected<Sender, Stranger> identify(const web::Exchange& exchange);
+  /// A missing or wrong credential gets `no_login`.
+  tl::expected<BrokerLogin, Stranger> identify(const web::Exchange& exchange, const Refusal& no_login);
 
  private:
   /// nullopt: that is not known yet.
@@ -48,4 +46,4 @@ class Senders {
   web::Lifetime life_;
 };
 
-}  // namespace sluice::gateway::otlp
+}  // namespace sluice::gateway

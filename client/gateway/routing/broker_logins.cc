@@ -1,17 +1,9 @@
-#include "client/gateway/otlp/senders.h"
-
-#include <fmt/core.h>
+#include "client/gateway/routing/broker_logins.h"
 
 #include "client/gateway/visits/passed_fields.h"
-#include "client/telemetry/topics.h"
-#include "protocol/base/shell_word.h"
 
-namespace sluice::gateway::otlp {
+namespace sluice::gateway {
 namespace {
-
-constexpr Right kToProduce{Resource::topic, Operation::write};
-constexpr Refusal kNoLogin{401, refusals::kLoginRequired.reason,
-                           "Send a valid secret or token: OTEL_EXPORTER_OTLP_HEADERS=Authorization=Bearer%20SECRET"};
 
 /// As broker::Login::holder().
 std::string holder_of(const Caller& caller) {
@@ -27,20 +19,8 @@ auto stranger(const Refusal& refusal, std::string cause = {}) {
 
 }  // namespace
 
-bool Sender::may_write(std::string_view service) const {
-  return access->allows(kToProduce, std::string(telemetry::kLogTopics).append(service));
-}
-
-bool Sender::may_write_any() const { return access->allows_below(kToProduce, telemetry::kLogTopics); }
-
-std::string Sender::lacks_right_for(std::string_view service) const {
-  return fmt::format("{0} may not send for the service {1}. `sluice auth allow {2} --produce {3}{1}` grants that.",
-                     caller->principal, service, shell_word(caller->principal.substr(broker::kUserPrefix.size())),
-                     telemetry::kLogTopics);
-}
-
 /// A guarded cluster lacks the row until its first node has written it. So a missing row does not mean that it is open.
-std::optional<bool> Senders::needs_login() {
+std::optional<bool> BrokerLogins::needs_login() {
   if (auth_.has_row(std::string(broker::auth_key::kPolicy))) {
     needs_login_without_row_.reset();
     return desk_.logins.view().policy().login;
@@ -50,7 +30,7 @@ std::optional<bool> Senders::needs_login() {
   return desk_.context.clients.control.principal() == broker::kAnonymous ? std::optional(false) : std::nullopt;
 }
 
-void Senders::ask_for_policy() {
+void BrokerLogins::ask_for_policy() {
   if (std::exchange(is_asking_, true)) return;
   desk_.context.clients.control.admin().auth_status().then(
       desk_.context.on_loop(life_, [this](const Result<sluice_auth::AuthStatus>& status) {
@@ -59,30 +39,30 @@ void Senders::ask_for_policy() {
       }));
 }
 
-tl::expected<Sender, Stranger> Senders::identify(const web::Exchange& exchange) {
+tl::expected<BrokerLogin, Stranger> BrokerLogins::identify(const web::Exchange& exchange, const Refusal& no_login) {
   const std::optional<bool> is_guarded = needs_login();
   if (!is_guarded.has_value() || !admission_.trusts_logins())
     return stranger(refusals::kNoLogins, "the copy of the users is missing, or older than --trust-stale");
   const broker::AuthView& view = desk_.logins.view();
-  if (!*is_guarded) return Sender{nullptr, &view.access_of(broker::Login())};
+  if (!*is_guarded) return BrokerLogin{nullptr, &view.access_of(broker::Login())};
 
   const web::Fields& fields = exchange.request().fields;
   const Credential credential =
       credential_in(fields.get("authorization").value_or(""))
           .value_or(Credential{Credential::Form::bearer, fields.get("x-api-key").value_or("")});
-  if (credential.text.empty()) return stranger(kNoLogin, "the request has no credential");
+  if (credential.text.empty()) return stranger(no_login, "the request has no credential");
   if (!Remote::of(exchange.peer(), fields, desk_.context.options.trusted_proxies).confidential)
     return stranger(refusals::kTlsRequired);
   const CheckedCaller checked = desk_.logins.check(credential, desk_.context.clock.wall());
   if (!checked) {
     const bool lacks_key = checked.error().kind == broker::CredentialRefusal::Kind::unknown_key;
     if (lacks_key) admission_.ask_for_keys(checked.error().issuer);
-    return stranger(lacks_key ? refusals::kNoLogins : kNoLogin, checked.error().why);
+    return stranger(lacks_key ? refusals::kNoLogins : no_login, checked.error().why);
   }
   const Caller& caller = **checked;
   if (!caller.issuer.empty() && !view.issuer(caller.issuer)->logins)
-    return stranger(kNoLogin, "the token's issuer has no --logins, so its subjects have no rights on topics");
-  return Sender{*checked, &view.access_of(holder_of(caller))};
+    return stranger(no_login, "the token's issuer has no --logins, so its subjects have no rights on topics");
+  return BrokerLogin{*checked, &view.access_of(holder_of(caller))};
 }
 
-}  // namespace sluice::gateway::otlp
+}  // namespace sluice::gateway

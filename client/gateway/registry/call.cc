@@ -1,0 +1,133 @@
+#include "client/gateway/registry/call.h"
+
+#include <fmt/core.h>
+
+#include "broker/core/access/denial.h"
+#include "broker/core/access/image_rights.h"
+#include "broker/web/url.h"
+#include "client/gateway/targets/held_body.h"
+
+namespace sluice::gateway::registry {
+namespace {
+
+constexpr Refusal kLogInFirst{401, refusals::kLoginRequired.reason,
+                              "Log in with a user of Sluice and its secret, as with `docker login`. The secrets of "
+                              "administrators don't work here."},
+    kNeedsTls{403, refusals::kTlsRequired.reason,
+              "This registry needs a login, and credentials need https. The gateway needs --tls-cert, or --trust-proxy "
+              "behind a proxy."},
+    kNoTurn{503, refusals::kOverloaded.reason, "The registry has too many transfers. Try again."},
+    kSlowClient{408, "slow_client", "This transfer was too slow while others waited. Try again."};
+
+Right right_for(Endpoint::Kind kind, std::string_view method) {
+  if (kind == Endpoint::Kind::uploads || kind == Endpoint::Kind::upload || method == "PUT") return broker::kToPush;
+  return method == "DELETE" ? broker::kToDeleteImages : broker::kToPull;
+}
+
+std::string denial_text(const BrokerLogin& sender, Right right, std::string_view rule_name) {
+  broker::Login login;
+  if (sender.caller) login = {broker::Login::Kind::user, sender.caller->principal.substr(broker::kUserPrefix.size())};
+  return broker::Denial::of(login, *sender.access, right, rule_name).error().message;
+}
+
+}  // namespace
+
+Depot::Depot(Desk& desk, Admission& admission, const FollowedKeys& auth, UniqueFunction<void()> started)
+    : context(desk.context), logins(desk, admission, auth), upkeep(context, bucket, std::move(started)) {}
+
+void refuse_visit(Visit& visit, const Failure& failure) {
+  // Each push asks for blobs that are missing, and the figures should not show that as errors.
+  if (failure.kind.status == 404 && visit.request().method == "HEAD") return visit.reply(answer_for(failure));
+  visit.refuse_with(answer_for(failure), failure.kind.reason, failure.cause.empty() ? failure.message : failure.cause);
+}
+
+bool is_absence(const Error& error) {
+  return error.code == ErrorCode::not_found || error.code == ErrorCode::unknown_topic ||
+         error.code == ErrorCode::unknown_topic_id;
+}
+
+bool may_pull(const broker::Access& rights, std::string_view repository) {
+  return rights.allows(broker::kToPull, broker::repository_rule_name(repository));
+}
+
+Call::Call(Visit& visit, Depot& depot, Endpoint endpoint)
+    : visit_(visit),
+      request_(visit.request()),
+      depot_(depot),
+      endpoint_(std::move(endpoint)),
+      transfer_(depot.context.clock, [this](Transfer::Loss loss) {
+        refuse(failure_of(loss == Transfer::Loss::long_wait ? kNoTurn : kSlowClient));
+      }) {}
+
+const broker::Access* Call::admit() {
+  const auto sender = depot_.logins.identify(visit_.exchange, kLogInFirst);
+  if (!sender) {
+    // After a 401 the client would send its secret in plaintext.
+    const auto& [refusal, cause] = sender.error();
+    refuse(visit_.remote.confidential || is_passing(refusal) ? failure_of(refusal, cause) : failure_of(kNeedsTls));
+    return nullptr;
+  }
+  visit_.caller = sender->caller;
+  const Right right = right_for(endpoint_.kind, request_.method);
+  const std::string rule_name = broker::repository_rule_name(endpoint_.repository);
+  if (endpoint_.repository.empty() || sender->access->allows(right, rule_name)) return sender->access;
+  refuse({kForbidden, denial_text(*sender, right, rule_name)});
+  return nullptr;
+}
+
+images::Done<void> Call::step(std::function<void()> next) {
+  return outcome<void>(
+      [this, next = std::move(next)](const Result<void>& done) { done ? next() : on_error(done.error()); });
+}
+
+void Call::on_error(const Error& error) {
+  if (is_absence(error) && images::fault_of(error) == images::Fault::none)
+    return refuse({endpoint_.kind == Endpoint::Kind::blob       ? kBlobUnknown
+                   : endpoint_.kind == Endpoint::Kind::manifest ? kManifestUnknown
+                                                                : kNameUnknown,
+                   error.message});
+  const Failure failure = failure_of(error);
+  if (failure.is_problem) depot_.upkeep.report(error);
+  refuse(failure);
+}
+
+void Call::await_turn(Transfers& among, std::function<void()> next) {
+  transfer_.enter(among, [this, next = std::move(next)] {
+    if (admit() != nullptr) next();
+  });
+}
+
+void Call::pull(std::function<void(const web::Piece&)> take) {
+  transfer_.awaits_client(true);
+  visit_.exchange.pull(life_.guard([this, take = std::move(take)](const base::Result<web::Piece>& piece) {
+    if (!piece) return refuse(failure_of(refusal_of_body(piece.error()), piece.error().message));
+    transfer_.awaits_client(false);
+    transfer_.count(piece->bytes.size());
+    visit_.count_input(piece->bytes.size());
+    depot_.bytes_in += piece->bytes.size();
+    take(*piece);
+  }));
+}
+
+std::optional<std::string> Call::parameter(std::string_view name) const {
+  std::vector<std::string> values = web::query_values(request_.query(), name);
+  return values.empty() ? std::nullopt : std::optional(std::move(values.front()));
+}
+
+std::string Call::path_of(std::string_view word, std::string_view reference) const {
+  return fmt::format("/v2/{}/{}/{}", endpoint_.repository, word, reference);
+}
+
+void Call::reply(int status, web::Fields fields, std::string body) {
+  end_answer(body.size());
+  visit_.reply({status, with_usual_fields(std::move(fields)), std::move(body)});
+}
+
+void Call::end_answer(std::uint64_t bytes) { bytes <= kSmallBytes ? transfer_.leave() : transfer_.awaits_client(true); }
+
+void Call::refuse(const Failure& failure) {
+  life_.renew();
+  refuse_visit(visit_, failure);
+}
+
+}  // namespace sluice::gateway::registry

@@ -1,0 +1,71 @@
+#include "client/gateway/registry/upkeep.h"
+
+#include "client/gateway/registry/failure.h"
+#include "protocol/base/log.h"
+
+namespace sluice::gateway::registry {
+namespace {
+
+/// The first collection comes early, or a gateway that restarts often would never collect.
+constexpr Millis kEarlyCollection = std::chrono::minutes(5);
+
+}  // namespace
+
+Upkeep::Upkeep(const Context& context, Bucket bucket, UniqueFunction<void()> started)
+    : context_(context), bucket_(std::move(bucket)), started_(std::move(started)) {
+  start_ends_.set(std::chrono::seconds(3));
+  next_step_.set({});
+}
+
+void Upkeep::open() {
+  bucket_.index(true).then(context_.on_loop(life_, [this](const Result<KeyValue>& index) {
+    is_open_ = index.ok();
+    if (is_open_)
+      own_problem_.clear();
+    else
+      own_problem_.raise("the registry can't open the bucket oci", asking_for(kBucketRight, index.error()));
+    next_step_.set(is_open_ ? std::min(context_.options.registry.collect_every, kEarlyCollection) : kAskAgainAfter);
+    end_start();
+  }));
+}
+
+void Upkeep::end_start() {
+  if (started_) std::exchange(started_, nullptr)();
+}
+
+void Upkeep::collect() {
+  if (!collector_) collector_.emplace(bucket_, images::CollectorOptions());
+  collector_->step(
+      context_.clock.wall().count(),
+      context_.on_loop(life_, [this](const Result<images::CollectedImages>& done) { on_collected(done); }));
+}
+
+void Upkeep::on_collected(const Result<images::CollectedImages>& collected) {
+  if (collected && !collected->finished) return next_step_.set(collected->pause);
+  collector_.reset();
+  const Millis every = context_.options.registry.collect_every;
+  next_step_.set(collected ? every : std::min(every, kEarlyCollection));
+  if (!collected && collected.error().code != ErrorCode::unknown_topic)
+    return own_problem_.raise("the registry can't collect garbage", asking_for(kBucketRight, collected.error()));
+  own_problem_.clear();
+  ++collections_;
+  if (collected && collected->bucket.freed_bytes > 0)
+    log_info("the registry has collected {} bytes of garbage", collected->bucket.freed_bytes);
+}
+
+void Upkeep::report(const Error& error) {
+  if (!is_open_ && own_problem_.is_raised()) return;
+  has_met_damage_ = error.code == ErrorCode::corrupt;
+  if (error.code == ErrorCode::no_space)
+    failed_call_.raise({"no_space", "the registry refuses pushes: " + error.message,
+                        "`sluice bucket describe oci` shows the space, and `sluice image prune` removes old images"});
+  else
+    failed_call_.raise("the registry fails calls", asking_for(kBucketRight, error));
+  failure_ends_.set(std::chrono::minutes(2));
+}
+
+void Upkeep::note_push() {
+  if (!has_met_damage_) failed_call_.clear();
+}
+
+}  // namespace sluice::gateway::registry

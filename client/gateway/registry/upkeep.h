@@ -1,0 +1,44 @@
+// Creates the bucket `oci`, collects its garbage, and keeps the registry's problems.
+//
+// Invariants: it creates the bucket only at the start. So an operator can delete the bucket, and then restore it.
+// Thread safety: the loop's thread. Owner: Registry.
+#pragma once
+
+#include "client/gateway/base/context.h"
+#include "client/images/collector.h"
+
+namespace sluice::gateway::registry {
+
+class Upkeep {
+ public:
+  /// `started` is called when has_started() becomes true.
+  Upkeep(const Context& context, Bucket bucket, UniqueFunction<void()> started);
+
+  /// Whether the first attempt to open the bucket has ended, or takes long.
+  bool has_started() const { return !started_; }
+  std::uint64_t collections() const { return collections_; }
+  /// A call has failed, and only the operator can help.
+  void report(const Error& error);
+  /// A push was stored, so the bucket has room and the gateway has its rights.
+  void note_push();
+
+ private:
+  void open();
+  void end_start();
+  void collect();
+  void on_collected(const Result<images::CollectedImages>& collected);
+
+  const Context& context_;
+  const Bucket bucket_;
+  UniqueFunction<void()> started_;
+  bool is_open_ = false, has_met_damage_ = false;
+  std::optional<images::Collector> collector_;
+  std::uint64_t collections_ = 0;
+  ProblemSlot own_problem_{context_.problems}, failed_call_{context_.problems};
+  web::Deadline start_ends_{context_.clock, [this] { end_start(); }};
+  web::Deadline next_step_{context_.clock, [this] { is_open_ ? collect() : open(); }};
+  web::Deadline failure_ends_{context_.clock, [this] { failed_call_.clear(); }};
+  web::Lifetime life_;
+};
+
+}  // namespace sluice::gateway::registry
