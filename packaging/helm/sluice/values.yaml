@@ -159,6 +159,17 @@ gateway:
   trustProxy: []
   # Takes OpenTelemetry's logs and spans, at the ports 4317 and 4318 of the service NAME-otlp.
   otlp: false
+  # Serves images at the service NAME-registry. The gateways' user needs --own 'objects.oci.>'.
+  # Sluice's own image must come from another registry.
+  registry:
+    enabled: false
+    # The only tags that a push may move.
+    movableTags: [latest, "sha256-*", "*cache"]
+    service:
+      type: ClusterIP
+      port: 5000
+      annotations: {}
+      loadBalancerSourceRanges: []
   # More flags of sluice-gateway. $(NAME) is a variable of extraEnv.
   extraArgs: []
   service:

@@ -162,7 +162,8 @@ class OtherValues(ClusterTest):
         self.values |= {"clusterDomain": self.domain, "ipv6": True, "external": {"domain": "sluice.example"}, "tls": {"existingSecret": "own"},
                         "auth": {"firstAdmin": {"existingSecret": "admin"}}, "zoneFieldPath": "metadata.labels['missing']",
                         "podSecurityContext": {"runAsUser": 50000, "runAsGroup": 0, "fsGroup": 50000},
-                        "gateway": {"enabled": True, "otlp": True, "login": {"existingSecret": "front"}, "tls": {"existingSecret": "own"}}}
+                        "gateway": {"enabled": True, "otlp": True, "registry": {"enabled": True},
+                                    "login": {"existingSecret": "front"}, "tls": {"existingSecret": "own"}}}
         self.type("\n".join(re.findall(r"^  \S.*", self.helm("install", release), re.MULTILINE)).replace(" > front", f" --ca-file {CA} > front"))
         self.await_nodes(3)
         self.assertIn(f"{self.name}-0.sluice.example:4150", (self.scratch / "front.line").read_text())
@@ -176,6 +177,7 @@ class OtherValues(ClusterTest):
         caller = ("--cacert", CA, "--oauth2-bearer", key)
         self.assertIn("offset", self.call("https", f"{self.name}-gateway", 443, "/clicks", *caller, "-dcart"))
         self.call("https", f"{self.name}-otlp", 4318, "/v1/logs", *caller, "--json", "{}")
+        self.assertIn("repositories", self.call("https", f"{self.name}-registry", 5000, "/v2/_catalog", *caller))
 
 
 class LongName(ClusterTest):

@@ -15,6 +15,9 @@
 {{- if and $gateway.enabled .Values.auth.guarded (not $gateway.login.existingSecret) }}
   {{- fail "gateway.login.existingSecret is required in a guarded cluster. Name a secret whose key front.line has the output of `sluice auth user add front --gateway sluice-gateway`. The gateways wait until it exists" }}
 {{- end }}
+{{- if and ($gateway.registry).enabled (not $gateway.enabled) }}
+  {{- fail "gateway.registry.enabled needs gateway.enabled, because the gateways serve the registry" }}
+{{- end }}
 {{- if and $gateway.enabled $gateway.ingress.enabled (not $gateway.ingress.hosts) }}
   {{- fail "gateway.ingress.hosts is empty. List the names by which callers reach the gateways" }}
 {{- end }}

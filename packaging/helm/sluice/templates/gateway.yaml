@@ -1,5 +1,6 @@
 {{- if .Values.gateway.enabled }}
 {{- $gateway := .Values.gateway }}
+{{- $registry := $gateway.registry | default dict }}
 {{- $name := include "sluice.name" . }}
 {{- $any := include "sluice.anyHost" . }}
 {{- $part := dict "root" . "component" "gateway" "name" (print $name "-gateway") "values" $gateway -}}
@@ -44,6 +45,11 @@ spec:
             - --otlp={{ $any }}:4317
             - --otlp={{ $any }}:4318
             {{- end }}
+            {{- if $registry.enabled }}
+            - --registry={{ $any }}:5000
+            - --movable-tags
+            - {{ join "," $registry.movableTags | quote }}
+            {{- end }}
             {{- range $gateway.trustProxy }}
             - --trust-proxy={{ . }}
             {{- end }}
@@ -60,6 +66,9 @@ spec:
             {{- if $gateway.otlp }}
             - {name: otlp-grpc, containerPort: 4317}
             - {name: otlp-http, containerPort: 4318}
+            {{- end }}
+            {{- if $registry.enabled }}
+            - {name: registry, containerPort: 5000}
             {{- end }}
           volumeMounts:
             - {name: cache, mountPath: /cache}
@@ -110,6 +119,9 @@ spec:
   ports:
     - {name: otlp-grpc, port: 4317}
     - {name: otlp-http, port: 4318}
+{{- end }}
+{{- if $registry.enabled }}
+{{- include "sluice.webService" (dict "part" $part "name" (print $name "-registry") "service" $registry.service "port" ($registry.service.port | default 5000) "target" 5000) }}
 {{- end }}
 {{- if $gateway.ingress.enabled }}
 ---
