@@ -67,6 +67,7 @@ class Http1Session final : public Session, Exchange {
     bool is_answered = false, is_bodiless = false, is_chunked = false, is_tunnel = false;
   };
   static constexpr std::uint64_t kMostSkippedBytes = 64U << 10;
+  static constexpr std::size_t kLongBodyReadBytes = 256U << 10;
   static constexpr Nanos kWatchAfter = std::chrono::milliseconds(20);
   static constexpr Nanos kQuiet = std::chrono::milliseconds(500), kLongestLinger = std::chrono::seconds(10);
 
@@ -109,6 +110,8 @@ class Http1Session final : public Session, Exchange {
     begin_exchange();
     connection_.handler().refuse(*this, status, why);
   }
+
+  void expect_long_body() override { wire_.read_up_to(kLongBodyReadBytes); }
 
   void pull(Pulled pulled) override {
     if (state_ != State::serving) return;
@@ -182,6 +185,7 @@ class Http1Session final : public Session, Exchange {
     pulled_ = nullptr;
     drained_ = nullptr;
     task_.reset();
+    wire_.read_up_to(kFullBytes);
     connection_.set_busy(false);
     if (now_.closes && reader_.is_complete() && wire_.input().empty()) return connection_.close();
     state_ = now_.closes ? State::lingering : State::skipping;
