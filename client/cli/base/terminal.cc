@@ -15,6 +15,7 @@
 #include <iostream>
 
 #include "client/cli/base/output.h"
+#include "client/cli/base/status_line.h"
 #include "protocol/base/utf8.h"
 #include "protocol/native/connection_line.h"
 
@@ -25,17 +26,6 @@ constexpr auto kFirstAfter = std::chrono::milliseconds(500);
 constexpr auto kRedrawEvery = std::chrono::milliseconds(200);
 constexpr int kInterruptedStatus = 130;
 constexpr std::int64_t kSameMs = 300;  ///< `timeout` signals the process and then its group
-
-bool is_dumb() {
-  const char* term = std::getenv("TERM");
-  return term && std::string_view(term) == "dumb";
-}
-
-/// The width of the terminal behind stderr, less one: a character in the last column may scroll. 0: unknown.
-std::size_t columns() {
-  winsize size{};
-  return ioctl(STDERR_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 1 ? size.ws_col - std::size_t{1} : 0;
-}
 
 std::atomic<int> interrupt_fd{-1};
 std::atomic<bool> interrupted{false};
@@ -67,7 +57,7 @@ Terminal Terminal::look() {
   struct stat target{};
   found.piped_out = fstat(STDOUT_FILENO, &target) == 0 && (S_ISFIFO(target.st_mode) || S_ISSOCK(target.st_mode));
   const char* no_color = std::getenv("NO_COLOR");
-  const bool colour = !(no_color && *no_color) && !is_dumb();
+  const bool colour = !(no_color && *no_color) && !terminal_is_dumb();
   found.colour_out = found.out && colour;
   found.colour_err = found.err && colour;
   winsize size{};
@@ -137,7 +127,7 @@ bool Interrupt::sleep(std::chrono::milliseconds time) const {
 }
 
 Progress::Progress(bool shown, std::string what, std::string thing)
-    : shown_(shown && !is_dumb()), what_(std::move(what)), thing_(std::move(thing)) {}
+    : shown_(shown && !terminal_is_dumb()), what_(std::move(what)), thing_(std::move(thing)) {}
 
 void Progress::update(std::uint64_t records, std::uint64_t bytes) {
   if (!shown_) return;
@@ -150,16 +140,14 @@ void Progress::update(std::uint64_t records, std::uint64_t bytes) {
   last_records_ = records;
   last_bytes_ = bytes;
   on_screen_ = true;
-  std::string line = fmt::format("{} {}  {}  {}/s", count_of(records, thing_), what_, size_text(bytes),
-                                 size_text(static_cast<std::uint64_t>(bytes_a_second_)));
-  if (const std::size_t most = columns(); most != 0) line.resize(std::min(line.size(), most));
-  say("\r\x1b[K" + line);
+  overwrite_line(fmt::format("{} {}  {}  {}/s", count_of(records, thing_), what_, size_text(bytes),
+                             size_text(static_cast<std::uint64_t>(bytes_a_second_))));
 }
 
 void Progress::clear() {
   if (!on_screen_) return;
   on_screen_ = false;
-  say("\r\x1b[K");
+  overwrite_line("");
 }
 
 std::string count_text(std::uint64_t count) {
