@@ -25,7 +25,7 @@ class Run {
         lock_(session, client.admin(), files.owner) {}
 
   int diff() const {
-    auto plan = make_plan(client_.admin(), files_, options_);
+    auto plan = make_plan(client_, files_, options_);
     if (!plan) return fail("cannot compare the files with the broker", plan.error());
     const int status = end_without_writes(*plan);
     return status == kDone && plan->changes_broker() ? kDiffers : status;
@@ -62,7 +62,7 @@ class Run {
   /// The last writes of a killed run may still be under way, so an outdated plan is made again.
   Result<Plan> checked_plan() {
     for (std::chrono::milliseconds pause(50);; pause *= 2) {
-      auto plan = make_plan(client_.admin(), files_, options_);
+      auto plan = make_plan(client_, files_, options_);
       if (!plan) return plan;
       const std::string text = plan_text(*plan);
       if (const auto valid =

@@ -18,7 +18,7 @@ int run_apply_verb(Session& session, const ApplyFlags& given) {
   for (const std::string& id : given.deletes)
     if (applying::kind_of(id) == nullptr)
       return session.misused(fmt::format("--delete takes KIND/NAME, and not '{}'", visible(id)),
-                             "for example --delete topic/shop.orders; also queue/, user/ and webhook/");
+                             "for example --delete topic/shop.orders; also queue/, bucket/, user/ and webhook/");
   const auto files = read_apply_files(session, given.paths);
   if (!files) return kFailed;
   session.administers = true;
@@ -40,9 +40,11 @@ Command with_apply_flags(Session& session, bool dry_run, Command verb) {
                                       &given->paths,
                                       {},
                                       Completes::files}),
-      {"--allow", "NAME", "this topic, queue or webhook may lose data or move keys, as the plan says; also KIND/NAME",
+      {"--allow", "NAME",
+       "this topic, queue, bucket or webhook may lose data or move keys, as the plan says; also KIND/NAME",
        &given->allow},
-      {"--delete", "KIND/NAME", "delete this topic, queue, user or webhook, which has left the file", &given->deletes},
+      {"--delete", "KIND/NAME", "delete this topic, queue, bucket, user or webhook, which has left the file",
+       &given->deletes},
       {"--take-over", "", "take the things in the file from their other owners", &given->take_over},
       comment_flag(given->comment),
       output_flag(given->output)};
@@ -71,9 +73,9 @@ Command apply_verb(Session& session) {
   return with_apply_flags(
       session, false,
       {.name = "apply",
-       .summary = "make the broker match a file of topics, queues, rights, settings and routes",
+       .summary = "make the broker match a file of topics, queues, buckets, rights, settings and routes",
        .details =
-           {"The file has an `owner`, and the sections topics, queues, roles, users, settings, routes, "
+           {"The file has an `owner`, and the sections topics, queues, buckets, roles, users, settings, routes, "
             "webhooks and policies. Its words are those of the other verbs' flags. `sluice export` writes such a file.",
             "Apply touches only what the file names, or what its owner has applied before. So give it all files "
             "of the owner. It destroys no data without --allow or --delete. After a failure, the same command "

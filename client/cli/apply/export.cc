@@ -67,7 +67,7 @@ int print_export(const Session& session, const Admin& admin, Choice choice) {
   std::string text;
   for (const Kind& kind : kKinds) {
     if (!only.empty() && std::ranges::count(only, std::string(kind.section)) == 0) continue;
-    Export out{session, admin, [&](const std::string& name, const std::vector<std::string>& topics) {
+    Export out{session, admin, choice.owners, [&](const std::string& name, const std::vector<std::string>& topics) {
                  return choice.takes(id_of(kind.word, name), topics);
                }};
     if (const auto written = kind.make()->write(out); !written) {
@@ -115,23 +115,24 @@ Command export_verb(Session& session) {
   auto given = std::make_shared<applying::ExportFlags>();
   std::vector<std::string> sections;
   for (const applying::Kind& kind : applying::kKinds) sections.emplace_back(kind.section);
-  return {.name = "export",
-          .summary = "print the broker's topics, queues, rights, settings and routes as a file for `sluice apply`",
-          .details = {"The file has the things of this owner and of nobody, as far as you may read them. It has no "
-                      "secrets of users or webhooks, but settings may be passwords."},
-          .flags = {{"--owner", "NAME", "the owner of the file", &given->owner},
-                    {"--topics",
-                     "PATTERN",
-                     "leave out other topics, with their queues, routes and webhooks; as often as needed",
-                     &given->topics,
-                     {},
-                     Completes::topics},
-                    {"--only", "SECTION", "leave out other sections; as often as needed", &given->only, sections},
-                    {"--owned", "", "leave out the things of nobody", &given->owned},
-                    {"--all-owners", "", "also take the things of other owners", &given->all_owners}},
-          .examples = {{"sluice export --topics 'shop.>' --owner shop > shop.yaml", "the first file of a team"},
-                       {"sluice export --only users --only roles --owner access", "a file for other reviewers"}},
-          .run = [given, &session] { return applying::run_export(session, *given); }};
+  return {
+      .name = "export",
+      .summary = "print the broker's topics, queues, buckets, rights, settings and routes as a file for `sluice apply`",
+      .details = {"The file has the things of this owner and of nobody, as far as you may read them. It has no "
+                  "secrets of users or webhooks, but settings may be passwords."},
+      .flags = {{"--owner", "NAME", "the owner of the file", &given->owner},
+                {"--topics",
+                 "PATTERN",
+                 "leave out other topics, with their queues, buckets, routes and webhooks; as often as needed",
+                 &given->topics,
+                 {},
+                 Completes::topics},
+                {"--only", "SECTION", "leave out other sections; as often as needed", &given->only, sections},
+                {"--owned", "", "leave out the things of nobody", &given->owned},
+                {"--all-owners", "", "also take the things of other owners", &given->all_owners}},
+      .examples = {{"sluice export --topics 'shop.>' --owner shop > shop.yaml", "the first file of a team"},
+                   {"sluice export --only users --only roles --owner access", "a file for other reviewers"}},
+      .run = [given, &session] { return applying::run_export(session, *given); }};
 }
 
 }  // namespace sluice::cli

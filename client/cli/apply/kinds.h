@@ -10,6 +10,7 @@ namespace sluice::cli::applying {
 struct Export {
   const Session& session;
   Admin admin;
+  const Owners& owners;
   /// Whether the export takes the thing of this name, which depends on these topics.
   std::function<bool(const std::string& name, const std::vector<std::string>& topics)> takes;
   std::map<std::string, Fields> things = {};
@@ -29,7 +30,7 @@ class Section {
 
 using MakeSection = std::unique_ptr<Section>();
 MakeSection topic_section, queue_section, role_section, user_section, setting_section, policy_section, route_section,
-    webhook_section;
+    webhook_section, bucket_section;
 
 struct Kind {
   const char *word, *section;
@@ -41,6 +42,7 @@ inline constexpr Kind kKinds[] = {
     {"role", "roles", role_section},          {"user", "users", user_section},
     {"setting", "settings", setting_section}, {"route", "routes", route_section},
     {"webhook", "webhooks", webhook_section}, {"policy", "policies", policy_section},
+    {"bucket", "buckets", bucket_section},
 };
 
 /// Takes KIND/NAME. Returns null for other text.

@@ -53,8 +53,9 @@ void Change::credit(const ConfigEntry& entry) {
   comment = entry.comment;
 }
 
-Plan::Plan(Admin broker, const ApplyFiles& wanted, const ApplyOptions& given, Owners lists, AuthStatus status)
-    : admin(std::move(broker)),
+Plan::Plan(Client broker, const ApplyFiles& wanted, const ApplyOptions& given, Owners lists, AuthStatus status)
+    : client(std::move(broker)),
+      admin(client.admin()),
       files(wanted),
       options(given),
       owners(std::move(lists)),
@@ -144,12 +145,13 @@ Result<Owners> read_owners(const Admin& admin) {
   return Owners(*keys);
 }
 
-Result<Plan> make_plan(const Admin& admin, const ApplyFiles& files, const ApplyOptions& options) {
+Result<Plan> make_plan(const Client& client, const ApplyFiles& files, const ApplyOptions& options) {
+  const Admin admin = client.admin();
   auto owners = read_owners(admin);
   if (!owners) return owners.error();
   auto status = admin.auth_status().get();
   if (!status) return status.error();
-  Plan plan(admin, files, options, std::move(*owners), std::move(*status));
+  Plan plan(client, files, options, std::move(*owners), std::move(*status));
   check_deletes(plan);
   for (const Kind& kind : kKinds)
     if (const auto planned = files.sections.at(kind.section)->plan(plan); !planned)

@@ -66,7 +66,7 @@ struct TopicState {
 
 class Plan {
  public:
-  Plan(Admin broker, const ApplyFiles& wanted, const ApplyOptions& given, Owners lists, AuthStatus status);
+  Plan(Client broker, const ApplyFiles& wanted, const ApplyOptions& given, Owners lists, AuthStatus status);
 
   /// The names that the owner has applied, and that have left the files.
   Names left(std::string_view kind) const;
@@ -86,6 +86,7 @@ class Plan {
   bool changes_broker() const;
   bool has_work() const { return changes_broker() || !claims.empty() || !given_up.empty(); }
 
+  Client client;
   Admin admin;
   const ApplyFiles& files;
   const ApplyOptions& options;
@@ -107,6 +108,6 @@ class Plan {
 };
 
 Result<Owners> read_owners(const Admin& admin);
-Result<Plan> make_plan(const Admin& admin, const ApplyFiles& files, const ApplyOptions& options);
+Result<Plan> make_plan(const Client& client, const ApplyFiles& files, const ApplyOptions& options);
 
 }  // namespace sluice::cli::applying

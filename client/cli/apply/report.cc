@@ -7,6 +7,7 @@
 #include "client/cli/apply/kinds.h"
 #include "client/cli/cluster/changes.h"
 #include "client/cli/config/config.h"
+#include "protocol/base/bucket_names.h"
 #include "protocol/base/shell_word.h"
 #include "protocol/native/connection_line.h"
 
@@ -83,9 +84,11 @@ std::string plan_json(const Plan& plan, bool applied) {
 
 void credit_from_history(const Session& session, const Client& client, Plan& plan) {
   std::map<std::string, Change*> changed;
-  for (Change& change : plan.changes)
-    if (change.action == Change::Action::change && (change.kind == "topic" || change.kind == "queue"))
-      changed[change.id()] = &change;
+  for (Change& change : plan.changes) {
+    if (change.action != Change::Action::change) continue;
+    if (change.kind == "topic" || change.kind == "queue") changed[change.id()] = &change;
+    if (change.kind == "bucket") changed[id_of("topic", bucket_data_topic(change.name))] = &change;
+  }
   if (changed.empty() || !plan.caller.complete) return;
   const auto read = read_changes(session, client, "_cluster", [&](const broker::Change& past) {
     if (const auto* const change = find_in(changed, id_of(past.kind, past.subject)))

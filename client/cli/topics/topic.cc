@@ -8,6 +8,7 @@
 
 #include "client/cli/base/output.h"
 #include "client/cli/base/ranges.h"
+#include "client/cli/objects/bucket_facts.h"
 #include "client/cli/queues/topic_queues.h"
 #include "client/cli/topics/set_flag.h"
 #include "client/cli/topics/topic_facts.h"
@@ -156,6 +157,7 @@ int alter(Session& session, const TopicOptions& given) {
   const Admin admin = client->admin();
   const std::string attempt = fmt::format("cannot change the topic '{}'", given.name);
   const auto told = admin.describe_topic(given.name, session.timeout()).get();
+  if (told) warn_of_bucket(session, told->topic);
   if (const std::string risks = told ? risks_of(*told, given, changes) : ""; !risks.empty()) {
     if (given.dry_run)
       session.note(risks);
@@ -213,6 +215,7 @@ int remove(Session& session, const TopicOptions& given) {
   for (const std::string& name : given.names) {
     auto told = admin.describe_topic(name, session.timeout()).get();
     if (!told) return session.complain(fmt::format("cannot delete the topic '{}'", name), told.error());
+    warn_of_bucket(session, told->topic);
     warn_of_unfinished_jobs(session, admin, name, "they are deleted with the topic");
     question += fmt::format("{}'{}' with {}", question.empty() ? "Delete " : ", ", name, records_phrase(*told));
   }

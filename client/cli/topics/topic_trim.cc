@@ -9,6 +9,7 @@
 
 #include "client/cli/base/output.h"
 #include "client/cli/base/ranges.h"
+#include "client/cli/objects/bucket_facts.h"
 #include "client/cli/queues/topic_queues.h"
 #include "client/cli/verbs.h"
 
@@ -52,6 +53,7 @@ class Trimming {
 int Trimming::find_pieces(const Admin& admin, From before) {
   auto told = admin.describe_topic(given_.name, session_.timeout()).get();
   if (!told) return session_.complain(attempt_, told.error());
+  warn_of_bucket(session_, told->topic);
   const auto count = static_cast<std::int64_t>(told->partitions.size());
   if (given_.partition && (*given_.partition < 0 || *given_.partition >= count))
     return session_.complain(fmt::format("'{}' has no partition {}", given_.name, *given_.partition),

@@ -13,7 +13,7 @@ NOTHING = "topics: {}"
 class Changes(ApplyTest):
     def test_the_file_of_the_manual_on_an_open_broker(self):
         anonymous = {"SLUICE_BROKER": self.broker_text()}
-        self.diff(SHOP, says=["+ topic/shop.orders", "retention.ms: 30d", "13 to add"])
+        self.diff(SHOP, says=["+ topic/shop.orders", "retention.ms: 30d", "14 to add"])
         self.is_refused(SHOP, status=78, says=["--broker"], **anonymous)
         self.assertEqual(self.state(), ("owner: shop\ntopics: {}", {}))
         done = self.apply(SHOP, "--comment", "4f2a91c")
@@ -33,7 +33,7 @@ class Changes(ApplyTest):
         self.apply(SHOP)
         for words in ("produce shop.orders x", "topic create streams", "config set other=1 --service billing"):
             self.sluice(words)
-        kept = ["topic/shop.orders", "topic/shop.stock", "queue/mailer", "user/billing", "user/desk", "webhook/partner"]
+        kept = ["topic/shop.orders", "topic/shop.stock", "queue/mailer", "user/billing", "user/desk", "webhook/partner", "bucket/scans"]
         for _ in range(2):
             self.assertEqual(self.apply(NOTHING, "-o", "json").json()["kept"], kept)
         self.assertEqual(self.ok("auth", "list", "-o", "json").json(), [])

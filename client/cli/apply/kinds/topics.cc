@@ -5,6 +5,7 @@
 #include "broker/core/telemetry_share.h"
 #include "broker/core/topic_settings.h"
 #include "client/cli/apply/kinds.h"
+#include "client/cli/apply/kinds/buckets.h"
 #include "client/cli/apply/kinds/gateway_items.h"
 #include "client/cli/apply/kinds/topic_changes.h"
 #include "client/cli/gateway/webhook_queue.h"
@@ -107,6 +108,8 @@ void plan_present_topic(Plan& plan, Change& change, const WantedTopic& wanted, T
   plan_partitions(plan, change, told.partitions.size(), wanted.partitions);
   const std::vector<SettingChange> settings = setting_changes(told.topic, wanted.values);
   explain_settings(settings, told, change);
+  if (!change.details.empty() && plan.claims.contains(change.id()) && fits_bucket(told.topic))
+    change.risks.push_back(bucket_risk(told.topic) + "; the section `buckets` has its limits");
   plan.topics[change.name] = {true, true, wanted.memory, retention_of(told).bytes >= 0,
                               std::max<std::size_t>(wanted.partitions, told.partitions.size())};
   if (settings.empty()) return;
@@ -170,6 +173,12 @@ void plan_left_topic(Plan& plan, const TopicDescription& told) {
                                                false});
 }
 
+void refuse_topic_of_bucket(Plan& plan, const Change& change) {
+  const auto part = bucket_of_topic(change.name);
+  if (const std::string owner = part ? plan.owners.owner_of(id_of("bucket", part->bucket)) : ""; !owner.empty())
+    plan.refuse(change.id(), fmt::format("it belongs to a bucket of the owner '{}'; remove it here", owner));
+}
+
 class TopicSection final : public Section {
  public:
   void read(const Entry& entry) override {
@@ -196,6 +205,7 @@ class TopicSection final : public Section {
     for (const auto& [name, wanted] : wanted_) {
       const TopicDescription* const told = find_in(*described, name);
       Change& change = plan.want(kTopic, name, told != nullptr || !unsettled.contains(name));
+      refuse_topic_of_bucket(plan, change);
       if (told != nullptr) plan_present_topic(plan, change, wanted, *told);
       if (change.action == Change::Action::add) plan_new_topic(plan, change, wanted);
     }
@@ -208,7 +218,9 @@ class TopicSection final : public Section {
   Result<void> write(Export& out) const override {
     const auto all = out.admin.list_topics().get();
     if (!all) return all.error();
+    const auto buckets = exported_buckets(*all, out.owners);
     for (const TopicInfo& topic : *all) {
+      if (const auto part = bucket_of_topic(topic.name); part && buckets.contains(std::string(part->bucket))) continue;
       if (!out.takes(topic.name, {topic.name})) continue;
       Fields& fields = out.things[topic.name];
       fields.emplace_back("partitions", std::to_string(topic.partitions.size()));
