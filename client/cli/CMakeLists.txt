@@ -2,7 +2,7 @@
 # `sluice auth` shares the rows of `_auth` and the hashing of secrets with the broker.
 sluice_library(sluice_cli LEVEL plain PCH cli FILES *.cc */*.cc apply/kinds mesh/agent mesh/xds EXCLUDE main.cc
   DEPENDS sluice_client sluice_figures PRIVATE sluice_native sluice_sasl CLI11::CLI11 nlohmann_json::nlohmann_json
-  PkgConfig::YAML sluice_gateway_definitions sluice_telemetry sluice_web simdjson::simdjson
+  PkgConfig::YAML sluice_gateway_definitions sluice_images sluice_telemetry sluice_web simdjson::simdjson
   FAST "records/consume.cc records/consume_group.cc records/reading.cc records/record_*.cc base/output.cc"
        "records/produce.cc base/line_reader.cc bench/bench_request.cc bench/bench_topics.cc bench/load.cc
         backup/backup_copy.cc backup/backup_partition.cc backup/batch_packer.cc backup/restore_topic.cc"

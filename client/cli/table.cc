@@ -58,12 +58,12 @@ Command whole_table(Session& session) {
                    {"sluice consume orders --from @-5m --format json", "the last five minutes as JSON"}};
   // A list of the commands themselves would copy each one at every start.
   for (const auto verb :
-       {topic_verbs,       produce_verb,    consume_verb, tail_verb,     group_verbs,  work_verb,    queue_verbs,
-        transaction_verbs, key_value_verbs, config_verbs, service_verbs, mesh_verbs,   rollout_verb, logs_verb,
-        trace_verb,        gateway_verbs,   lock_verb,    session_verbs, request_verb, reply_verb,   diff_verb,
-        apply_verb,        export_verb,     sandbox_verb, backup_verb,   restore_verb, bench_verbs,  status_verb,
-        changes_verb,      console_verb,    client_verbs, cluster_verbs, node_verbs,   auth_verbs,   login_verb,
-        context_verbs,     completion_verb})
+       {topic_verbs,       produce_verb,    consume_verb, tail_verb,     group_verbs,    work_verb,    queue_verbs,
+        transaction_verbs, key_value_verbs, bucket_verbs, object_verbs,  image_verbs,    config_verbs, service_verbs,
+        mesh_verbs,        rollout_verb,    logs_verb,    trace_verb,    gateway_verbs,  lock_verb,    session_verbs,
+        request_verb,      reply_verb,      diff_verb,    apply_verb,    export_verb,    sandbox_verb, backup_verb,
+        restore_verb,      bench_verbs,     status_verb,  changes_verb,  console_verb,   client_verbs, cluster_verbs,
+        node_verbs,        auth_verbs,      login_verb,   context_verbs, completion_verb})
     root.commands.push_back(verb(session));
   root.aliases = {{"-C", "consume"},      {"-P", "produce"},    {"-L", "topic list"},     {"--list", "topic list"},
                   {"list", "topic list"}, {"ls", "topic list"}, {"-G", "consume --group"}};
@@ -76,6 +76,8 @@ Command whole_table(Session& session) {
                   {"webhook", "`sluice gateway webhook` works with webhooks"},
                   {"catalog", "`sluice service list` shows the services"},
                   {"services", "`sluice service` works with the instances of services"},
+                  {"s3", "`sluice object` works with files, and `sluice bucket` with their buckets"},
+                  {"registry", "`sluice-gateway --registry HOST:PORT` serves images, and `sluice image` lists them"},
                   {"stream", "records are in topics: `sluice topic --help`"}};
   return root;
 }

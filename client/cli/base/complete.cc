@@ -72,6 +72,9 @@ class Offer {
       for (const std::string& route : names_.routes(flags_)) add(route, "route");
     if (kind == Completes::webhooks && names_.webhooks)
       for (const std::string& webhook : names_.webhooks(flags_)) add(webhook, "webhook");
+    using enum Completes;
+    if ((kind == buckets || kind == objects || kind == repositories || kind == images) && names_.stored)
+      for (const std::string& name : names_.stored(flags_, kind, typed_)) add(name, "");
   }
   void flags(const Command& root, const Command& command) {
     const auto add_all = [&](const std::vector<Flag>& flags) {

@@ -25,6 +25,8 @@ struct Names {
   using Flags = std::vector<std::pair<std::string, std::string>>;
   std::function<std::vector<std::string>(const Flags&)> topics, groups, contexts, users = {}, queues = {}, routes = {},
                                                                                   webhooks = {};
+  /// The buckets, objects, repositories or images for the typed beginning of a word.
+  std::function<std::vector<std::string>(const Flags&, Completes, const std::string&)> stored = {};
 };
 
 /// `words` follow the program's name. The last one is being typed and may be empty.

@@ -10,6 +10,7 @@
 #include "client/cli/base/complete.h"
 #include "client/cli/base/contexts.h"
 #include "client/cli/base/output.h"
+#include "client/cli/images/stored_names.h"
 #include "client/cli/verbs.h"
 #include "client/gateway/definitions/names.h"
 #include "protocol/base/shell_word.h"
@@ -49,6 +50,7 @@ _sluice() {
       return
     fi
     line=${line%%$'\t'*}
+    [[ $line == *[/:] ]] && compopt -o nospace
     COMPREPLY+=("${line#"$fixed"}")
   done < <("$tool" __complete "${words[@]:1}" 2>/dev/null)
 }
@@ -59,15 +61,20 @@ constexpr std::string_view kZsh = R"(#compdef sluice
 # sluice: completion for zsh.
 _sluice() {
   local line
-  local -a lines candidates
+  local -a lines candidates stems
   lines=("${(@f)$(${words[1]} __complete "${(@)words[2,CURRENT]}" 2>/dev/null)}")
   if [[ ${lines[1]} == :files ]]; then
     _files
     return
   fi
   for line in $lines; do
-    candidates+=("${${line%%$'\t'*}//:/\\:}:${line#*$'\t'}")
+    if [[ ${line%%$'\t'*} == *[/:] ]]; then
+      stems+=("${line%%$'\t'*}")
+    else
+      candidates+=("${${line%%$'\t'*}//:/\\:}:${line#*$'\t'}")
+    fi
   done
+  (( $#stems )) && compadd -S '' -a stems
   (( $#candidates )) && _describe -t values sluice candidates
 }
 if [[ ${funcstack[1]} == _sluice ]]; then
@@ -177,6 +184,14 @@ std::vector<std::string> webhooks_now(const Names::Flags& flags) {
   return gateway_items_now(flags, &gateway::Names::webhook_keys);
 }
 
+std::vector<std::string> stored_now(const Names::Flags& flags, Completes kind, const std::string& typed) {
+  const auto client = broker_now(flags);
+  if (!client) return {};
+  std::vector<std::string> names = stored_names(*client, kind, typed);
+  std::erase_if(names, [](const std::string& name) { return shell_word(name) != name; });
+  return names;
+}
+
 std::vector<std::string> contexts_now(const Names::Flags&) {
   std::vector<std::string> names;
   if (const auto contexts = read_contexts())
@@ -191,8 +206,8 @@ std::string_view completion_script(std::string_view shell) {
 }
 
 int print_completion(const Command& root, const std::vector<std::string>& words) {
-  const Completion found =
-      complete(root, words, {topics_now, groups_now, contexts_now, users_now, queues_now, routes_now, webhooks_now});
+  const Completion found = complete(
+      root, words, {topics_now, groups_now, contexts_now, users_now, queues_now, routes_now, webhooks_now, stored_now});
   Output output;
   if (found.files) output.write(":files\n");
   for (std::size_t at = 0; at < std::min(found.candidates.size(), kMostCandidates); ++at)
@@ -206,7 +221,8 @@ Command completion_verb(Session& session) {
   verb.name = "completion";
   verb.summary = "write the script by which a shell completes verbs, flags and topics";
   verb.details = {
-      "The names of topics, groups, queues, users, routes and webhooks are asked from the broker that the words typed "
+      "The names of topics, groups, queues, buckets, objects, images, users, routes and webhooks are asked from the "
+      "broker that the words typed "
       "so far name, within half a second."};
   verb.arguments = {
       {.name = "SHELL", .help = "bash, zsh or fish", .into = shell.get(), .choices = {"bash", "zsh", "fish"}}};

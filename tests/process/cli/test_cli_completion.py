@@ -52,6 +52,17 @@ class Completion(CliTest):
         self.assertEqual(self.bash("sluice topic delete prices --y"), ["--yes"])
         self.assertEqual(self.bash("sluice consume prices --from @-5m --fol"), ["--follow"])
 
+    def test_an_object_is_completed_part_by_part(self):
+        for name in ("2026/17.pdf", "2026/1 $(date)"):
+            self.ok("object", "put", "scans/" + name, "-", "--create")
+        shell = OnTerminal(self, "--norc", "-i", program=shutil.which("bash"), PATH=f"{self.bin}:{os.environ['PATH']}", PS1="ready> ")
+        shell.expect("ready> ")
+        shell.type("source <(sluice completion bash); echo beg''un\n")
+        shell.expect("(?s)begun.*ready> ")
+        shell.type("sluice object get s\t2\t1\t")
+        shell.expect("scans/2026/17.pdf ")
+        self.assertEqual(self.bash("sluice bucket set s"), ["scans"])
+
     def test_bash_on_a_terminal_where_a_broker_is_named(self):
         shell = OnTerminal(self, "--norc", "-i", program=shutil.which("bash"), PATH=f"{self.bin}:{os.environ['PATH']}", PS1="ready> ",
                            SLUICE_BROKER="127.0.0.1:1")
