@@ -65,6 +65,11 @@ class Commands(CliTest):
         self.type_line("PATH=build/release:$PATH")
         self.assertRegex(self.type_block(blocks("docs/develop/key-value.md", "sh")[0]), r"apple +1 +4")
 
+    def test_buckets(self):
+        self.type_line("PATH=build/release:$PATH")
+        self.assertRegex("".join(map(self.type_block, blocks("docs/operate/buckets.md", "sh"))), r"(?s)17.pdf +7 B.*reports +0 B +50")
+        self.assertEqual((self.scratch / "copy.pdf").read_text(), "a scan\n")
+
     def test_waiting_for_a_backlog(self):
         self.type_line("PATH=build/release:$PATH")
         self.type_block(blocks("docs/operate/backlog.md", "sh")[0])
