@@ -182,7 +182,7 @@ class Rights(ApplyTest):
         self.is_refused("queues: {q: {topics: shop.orders}}", owner="q", status=78, says=["on by default"],
                         **self.user("q --consume shop.orders --write-keys 'apply/>'"))
         self.diff(team, status=78, **self.user("blind --read-keys '>'"))
-        self.is_refused(team.replace("application:", "other:"), status=78, says=["shop.yaml:8: setting/other/log.level"], **self.user(
+        self.is_refused(team.replace("application:", "other:"), status=78, says=["shop.yaml:10: setting/other/log.level"], **self.user(
             "narrow --read-keys '>' --own '>' --write-keys 'apply/>' --configure application"))
 
     def test_the_caller_stays_an_administrator(self):

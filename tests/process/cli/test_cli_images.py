@@ -98,7 +98,7 @@ class GuardedImages(ImageVerbs, GuardedRegistryTest):
     def test_hidden_instances_do_not_count_as_none(self):
         self.client_of(self.registry(), "ci --push 'shop/>'").push(ORDERS, "1", b"layer")
         self.runs("1")
-        for words in ("viewer --consume objects.oci.index", "blind --own 'objects.oci.>'", "janitor --own 'objects.oci.>' --monitor"):
+        for words in ("viewer --consume objects.oci.index", "blind --own 'objects.oci.>'", "janitor --own 'objects.oci.>' --call orders"):
             self.user(words)
         image, = self.ok("image", "list", ORDERS, "-o", "json", SLUICE_BROKER=self.lines["viewer"]).json()
         self.assertEqual((image["by"], image["running"]), ("ci", None))
