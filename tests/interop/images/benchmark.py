@@ -1,0 +1,17 @@
+"""A moment of `./dev bench images`, without the row `build`. Only the figure that needs no clock counts."""
+import argparse
+import sys
+import unittest
+
+from builds import HERE
+from images.programs import crane_prefix, docker_registry_program
+
+
+class Benchmark(unittest.TestCase):
+    needs = [docker_registry_program, crane_prefix]
+
+    def test_each_row_gives_its_figures(self) -> None:
+        sys.path.append(str(HERE.parents[1] / "bench" / "families"))
+        import bench_images
+        table = bench_images.run(argparse.Namespace(tests=[row for row in bench_images.ROWS if row != "build"], rounds=1, seconds=1, blob_mib=64))
+        self.assertEqual([figure.verdict for figure in table.figures if "compaction" in figure.name], ["holds"], table.plain())

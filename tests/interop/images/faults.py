@@ -1,0 +1,150 @@
+"""All clients and the suite work at once on three nodes, while nodes are killed and two collectors run without waits.
+
+nginx gives each request to the other of two gateways, and repeats none. No command may fail. No answer may have a status of 500 or
+above, because some clients would hide that by a retry.
+"""
+import collections
+import functools
+import random
+import threading
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+
+import nodes
+from broker import Broker, wait_until
+from gateway.servers import Server, nginx_program
+from images import kinds, tools
+from images.programs import suite_program
+from images.site import GuardedSite
+from registries import closing, digest_of, expect
+
+LIMIT_S = 600
+NODE = {"kafka.advertise": "127.0.0.1", "tls.names": "127.0.0.1", "cluster.hand_back_ms": "200", "loop.spin_us": "0"}
+
+
+def payload_of(image: str) -> bytes:
+    return random.Random(image).randbytes(2_000_000)
+
+
+class Loops(ThreadPoolExecutor):
+    """Each job runs again and again with the number of its round, until the `with` ends."""
+
+    def __init__(self, jobs: list[Callable[[int], object]]) -> None:
+        super().__init__(len(jobs))
+        self.ending, self.rounds = threading.Event(), [0] * len(jobs)
+        self.outcomes = [self.submit(self.repeat, nth, job) for nth, job in enumerate(jobs)]
+
+    def repeat(self, nth: int, job: Callable[[int], object]) -> None:
+        while not self.ending.is_set():
+            job(self.rounds[nth])
+            self.rounds[nth] += 1
+
+    def raise_failure(self) -> None:
+        for outcome in self.outcomes:
+            if outcome.done():
+                outcome.result()
+
+    def await_round(self) -> None:
+        before = list(self.rounds)
+        wait_until(lambda: self.raise_failure() or all(now > then for now, then in zip(self.rounds, before)), "each job ends a round", LIMIT_S)
+
+    def __exit__(self, kind: type | None, *_: object) -> None:
+        self.ending.set()
+        self.shutdown()
+        if not kind:
+            self.raise_failure()
+
+
+class Cluster(GuardedSite):
+    needs = [nginx_program, suite_program, *(kind.prefix for kind in tools.ALL)]
+    BROKER = {"shards": 1, "settings": GuardedSite.BROKER["settings"] | NODE | {"peer.listen": f"127.0.0.1:{nodes.PEER_PORT}"}}
+
+    def open(self) -> None:
+        for nth in (2, 3):
+            node = self.broker(shards=1, settings=NODE | {"peer.listen": f"127.0.0.{nth}:{nodes.PEER_PORT}", "http.listen": "", "dns.listen": ""})
+            self.ok("cluster", "join", "--broker", str(node.data), given=self.local("cluster invite").out)
+        self.local("cluster status --wait")
+        self.user("operator --own 'objects.oci.>'")  # its line names all nodes
+        self.direct, self.other = self.registry_with_tls(), self.registry_with_tls()
+        self.balancer = self.enterContext(Server(self.scratch))
+        self.address = f"127.0.0.1:{self.balancer.port}"
+        self.balancer.nginx(f"""log_format short '$upstream_addr $status $request';
+            upstream gateways {{ server {self.direct.address} max_fails=0; server {self.other.address} max_fails=0; keepalive 32; }}
+            server {{ listen {self.address} ssl; ssl_certificate {self.ca}; ssl_certificate_key {self.key}; access_log requests short;
+              location / {{ proxy_pass https://gateways; proxy_http_version 1.1; proxy_set_header Connection ""; proxy_next_upstream off;
+                client_max_body_size 0; proxy_request_buffering off; proxy_buffering off; }} }}""")
+        self.kept: list[str] = []
+
+    def push_and_pull(self, tool: tools.Tool, number: int) -> None:
+        """Each second image is deleted. Its repository then rests, so the collectors remove its links beside the shared layer."""
+        repository = f"shop/{tool.program}-{number}"
+        image = f"{repository}:1.0.0"
+        tool.push(image, payload_of(image))
+        self.assertTrue(tool.pull(image) == payload_of(image), image)
+        if number % 2:
+            self.kept.append(image)
+        else:
+            manifest = expect(self.direct.get(f"{repository}/manifests/1.0.0"), 200)
+            expect(self.other.ask("DELETE", f"{repository}/manifests/{digest_of(manifest.body)}"), 202)
+
+    def index_with_referrer(self, crane: tools.Crane, oras: tools.Oras, number: int) -> None:
+        image = f"shop/index-{number}:1"
+        kinds.push_index(crane, image)
+        kinds.attach(oras, image, kinds.SBOM, image.encode())
+        self.assertEqual(kinds.attached(oras, image), [image.encode()])
+        self.kept.append(image)
+
+    def collect(self, _: int = 0) -> None:
+        self.ok("image", "collect", "--now", SLUICE_BROKER=self.lines["operator"], limit_s=LIMIT_S)
+
+    def kill_amid_transfers(self, node: Broker) -> None:
+        """The clients' transfers are short. These two are larger than all buffers, so the kill always falls into them."""
+        name, blob = f"shop/large-{node.port}", random.randbytes(48 << 20)
+        old, half = blob[::-1], len(blob) // 2
+        self.direct.push(name, "1", old)
+        pull = self.direct.send("GET", f"{name}/blobs/{digest_of(old)}").getresponse()
+        push = self.other.send("PUT", closing(self.direct.begin_upload(name), digest_of(blob)), blob[:half], Content_Length=str(len(blob)))
+        node.kill()
+        push.send(blob[half:])
+        self.assertEqual(push.getresponse().status, 201)
+        self.assertTrue(self.direct.get(f"{name}/blobs/{digest_of(blob)}").body == blob)
+        self.assertTrue(pull.read() == old)
+
+    def check_requests(self) -> None:
+        requests = [line.split(" ", 2) for line in (self.balancer.folder / "requests").read_text().splitlines()]
+        self.assertEqual([request for request in requests if int(request[1]) >= 500], [])
+        counts = collections.Counter(request[0] for request in requests)
+        self.assertGreater(min(counts[self.direct.address], counts[self.other.address]), len(requests) // 3)
+
+    def survive(self, victims: list[Broker], *more: Callable[[int], object]) -> None:
+        jobs = [functools.partial(self.push_and_pull, self.tool(kind)) for kind in tools.ALL]
+        jobs.append(functools.partial(self.index_with_referrer, self.tool(tools.Crane), self.tool(tools.Oras)))
+        with Loops([self.collect, self.collect, *jobs, *more]) as loops:
+            for node in victims:
+                self.kill_amid_transfers(node)
+                loops.await_round()
+                node.start()
+                self.local("cluster status --wait")
+        self.collect()
+        self.check_requests()
+        self.assertTrue(self.kept)
+        for image in self.kept:
+            self.assertTrue(self.other.pull(*image.split(":")), image)
+        self.assertEqual(self.direct.get(f"shop/oras-0/blobs/{digest_of(payload_of('shop/oras-0:1.0.0'))}").status, 404)
+
+
+class QuickKill(Cluster):
+    def test_all_clients_go_on_without_the_first_node(self) -> None:
+        self.survive([self.node])
+
+
+class Kills(Cluster):
+    runs_alone = True
+
+    def test_the_suite_alternates_between_gateways_beside_two_collectors(self) -> None:
+        with Loops([self.collect, self.collect]):
+            self.pass_suite()
+        self.check_requests()
+
+    def test_all_clients_and_the_suite_go_on_while_each_node_is_killed(self) -> None:
+        self.survive(self.brokers, lambda number: self.pass_suite(f"shop/suite-{number}"))
