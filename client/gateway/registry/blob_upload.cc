@@ -17,16 +17,23 @@ Failure unknown_upload() {
           "This repository has no such upload. It may be finished, cancelled or collected. Push again."};
 }
 
+/// Stores the bytes of a PATCH that was cut off, so that its client can go on behind them. An upload takes one call at a
+/// time, so the last write shares this.
+struct PauseAtEnd {
+  ~PauseAtEnd() {
+    if (is_wanted) upload.pause().then([kept = upload, held = turn](const Result<void>&) {});
+  }
+  Upload upload;
+  Transfer::Turn turn;
+  bool is_wanted = false;
+};
+
 class BlobUpload final : public Call {
  public:
   using Call::Call;
-  /// A client that was cut off can go on behind the bytes of its PATCH. It has not learned the id of its POST, and
-  /// it repeats the PUT of a whole blob with a new upload.
+  /// A client that was cut off has not learned the id of its POST. It repeats the PUT of a whole blob with a new upload.
   ~BlobUpload() override {
-    if (is_unannounced_ || (has_whole_blob_ && !visit_.is_answered()))
-      upload_.abort().forget();
-    else if (is_pulling_ && digest_.empty())
-      upload_.pause().then([turn = transfer_.turn(), upload = upload_](const Result<void>&) {});
+    if (is_unannounced_ || (has_whole_blob_ && !visit_.is_answered())) upload_.abort().forget();
   }
 
   void begin(const broker::Access& rights) override {
@@ -92,6 +99,7 @@ class BlobUpload final : public Call {
       if (request_.length.value_or(range->length) != range->length) return refuse_size();
       missing_bytes_ = range->length;
     }
+    if (digest_.empty()) pause_ = std::make_shared<PauseAtEnd>(upload_, transfer_.turn());
     has_whole_blob_ = !digest_.empty() && upload_.size() == 0;
     visit_.exchange.expect_long_body();
     read();
@@ -100,18 +108,18 @@ class BlobUpload final : public Call {
   void refuse_size() { refuse({kSizeInvalid, "The body does not have the size that its Content-Range names."}); }
 
   void read() {
-    is_pulling_ = true;
     pull([this](const web::Piece& piece) { take(piece); });
   }
 
   void take(const web::Piece& piece) {
-    is_pulling_ = false;
+    if (pause_) pause_->is_wanted = false;
     if (missing_bytes_) {
       if (piece.last ? piece.bytes.size() != *missing_bytes_ : piece.bytes.size() > *missing_bytes_)
         return refuse_size();
       *missing_bytes_ -= piece.bytes.size();
     }
-    const auto go_on = [this, last = piece.last] { last ? end_body() : read(); };
+    if (pause_) pause_->is_wanted = !piece.last;
+    const auto go_on = [this, pause = pause_, last = piece.last] { last ? end_body() : read(); };
     if (piece.bytes.empty()) return go_on();
     const Pending<void> writing = upload_.write(piece.bytes);
     if (!writing.ready()) return writing.then(step(go_on));
@@ -169,7 +177,8 @@ class BlobUpload final : public Call {
   std::string digest_;                          ///< empty: this request does not end the upload
   std::optional<std::uint64_t> missing_bytes_;  ///< of the Content-Range
   std::optional<images::Digester> digester_;
-  bool is_unannounced_ = false, has_whole_blob_ = false, is_pulling_ = false;
+  bool is_unannounced_ = false, has_whole_blob_ = false;
+  std::shared_ptr<PauseAtEnd> pause_;
 };
 
 }  // namespace

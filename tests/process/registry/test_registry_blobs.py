@@ -1,19 +1,21 @@
 """Uploads and downloads of blobs, in the ways of docker, skopeo, oras and helm."""
+# mypy: disallow-untyped-defs
 import os
 
 from broker import wait_until
-from registries import RegistryTest, closing, digest_of, expect
+from gateways import Answer
+from registries import Registry, RegistryTest, closing, digest_of, expect
 
 BLOB = os.urandom(1_300_000)
 DIGEST = digest_of(BLOB)
 
 
 class Uploads(RegistryTest):
-    def assert_stored(self, registry, answer, content, algorithm="sha256"):
+    def assert_stored(self, registry: Registry, answer: Answer, content: bytes, algorithm: str = "sha256") -> None:
         self.assertEqual(expect(answer, 201).headers["Docker-Content-Digest"], digest_of(content, algorithm))
         self.assertEqual(digest_of(expect(registry.get(answer.headers["Location"]), 200).body), digest_of(content))
 
-    def test_a_chunked_patch_without_a_type_a_closing_put_and_a_single_post(self):
+    def test_a_chunked_patch_without_a_type_a_closing_put_and_a_single_post(self) -> None:
         registry = self.registry()
         for content, algorithm in ((BLOB, "sha256"), (BLOB, "sha512"), (b"", "sha256"), (b"", "sha512")):
             digest = digest_of(content, algorithm)
@@ -25,13 +27,13 @@ class Uploads(RegistryTest):
                 self.assert_stored(registry, registry.ask(method, closing(target, digest), body), content, algorithm)
         self.assertEqual((len(self.rows("object/")), self.rows("upload/")), (4, []))
 
-    def test_no_location_comes_from_the_host(self):
+    def test_no_location_comes_from_the_host(self) -> None:
         registry = self.registry()
         location = registry.ask("POST", "shop/orders/blobs/uploads/", Host="other.example").headers["Location"]
         self.assertRegex(location, r"^/v2/shop/orders/blobs/uploads/\w+$")
         self.assertEqual(registry.ask("PUT", closing(location, DIGEST), BLOB, Host="other.example").headers["Location"], f"/v2/shop/orders/blobs/{DIGEST}")
 
-    def test_chunks_alternate_between_gateways_and_must_be_in_order(self):
+    def test_chunks_alternate_between_gateways_and_must_be_in_order(self) -> None:
         one, other = self.registry(), self.registry()
         location = one.begin_upload("a")
         expect(other.ask("PATCH", location, BLOB[:10], Content_Range="0-9"), 202)
@@ -43,7 +45,7 @@ class Uploads(RegistryTest):
         expect(one.ask("PATCH", location, BLOB[10:700_000], Content_Range="10-699999"), 202)
         self.assert_stored(one, other.ask("PUT", closing(location, DIGEST), BLOB[700_000:], Content_Range=f"700000-{len(BLOB) - 1}"), BLOB)
 
-    def test_a_wrong_digest_stores_nothing_and_links_nothing(self):
+    def test_a_wrong_digest_stores_nothing_and_links_nothing(self) -> None:
         registry = self.registry()
         registry.push_blob("other", BLOB)
         for digest in (DIGEST, digest_of(b"new"), digest_of(b"new", "sha512")):
@@ -54,7 +56,7 @@ class Uploads(RegistryTest):
         for query in ("", "?digest=md5:00", "?digest=" + DIGEST.upper()):
             self.assert_error(registry.ask("PUT", registry.begin_upload("a") + query), 400, "DIGEST_INVALID")
 
-    def test_an_upload_belongs_to_its_repository_until_it_is_cancelled(self):
+    def test_an_upload_belongs_to_its_repository_until_it_is_cancelled(self) -> None:
         registry = self.registry()
         location, cancelled = registry.begin_upload("a"), registry.begin_upload("a")
         expect(registry.ask("DELETE", cancelled), 204)
@@ -63,7 +65,7 @@ class Uploads(RegistryTest):
                 self.assert_error(registry.ask(method, closing(target, DIGEST)), 404, "BLOB_UPLOAD_UNKNOWN")
         expect(registry.get(location), 204)
 
-    def test_a_broken_patch_can_go_on_and_a_broken_post_or_put_leaves_no_upload(self):
+    def test_a_broken_patch_can_go_on_and_a_broken_post_or_put_leaves_no_upload(self) -> None:
         registry = self.registry()
         location = registry.begin_upload("a")
         broken = {"PATCH": location, "POST": closing("a/blobs/uploads/", DIGEST), "PUT": closing(registry.begin_upload("a"), DIGEST)}
@@ -77,7 +79,7 @@ class Uploads(RegistryTest):
 
 
 class Downloads(RegistryTest):
-    def test_ranges_and_conditions(self):
+    def test_ranges_and_conditions(self) -> None:
         registry = self.registry()
         target, size = f"a/blobs/{registry.push_blob('a', BLOB)}", len(BLOB)
         for text, first, end in (("0-0", 0, 1), ("524287-1048576", 524287, 1048577), ("-5", size - 5, size), ("9-", 9, size)):
@@ -90,7 +92,7 @@ class Downloads(RegistryTest):
         expect(registry.get(target, Range="bytes=0-0", If_Range='"other"'), 200)
         self.assert_error(registry.ask("DELETE", target), 405, "UNSUPPORTED", "Delete the manifests")
 
-    def test_head_and_mount_take_a_marked_link_as_absent(self):
+    def test_head_and_mount_take_a_marked_link_as_absent(self) -> None:
         registry = self.registry()
         registry.push_blob("a", BLOB)
         self.local(f"kv put objects.oci.index link/a@{DIGEST} marked")

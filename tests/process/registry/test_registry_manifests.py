@@ -1,20 +1,21 @@
 """Manifests, tags, referrers and lists."""
+# mypy: disallow-untyped-defs
 import re
 
-from registries import CONFIG, LAYER, MANIFEST, RegistryTest, descriptor, digest_of, expect, index_of, manifest_of
+from registries import CONFIG, LAYER, MANIFEST, Registry, RegistryTest, descriptor, digest_of, expect, index_of, manifest_of
 
 
-def pages(registry, target, member):
+def pages(registry: Registry, target: str, member: str) -> list[list]:
     found = []
     while target:
         answer = expect(registry.get(target), 200)
         found.append(answer.json()[member])
-        target = answer.headers["Link"] and re.fullmatch(r'<(/v2/.*)>; rel="next"', answer.headers["Link"])[1]
+        target = answer.headers["Link"] and re.findall(r'^<(/v2/.*)>; rel="next"$', answer.headers["Link"])[0]
     return found
 
 
 class Manifests(RegistryTest):
-    def test_a_large_one_is_kept_byte_for_byte_and_a_larger_one_is_refused(self):
+    def test_a_large_one_is_kept_byte_for_byte_and_a_larger_one_is_refused(self) -> None:
         registry = self.registry()
         manifest = registry.push("a", "1", annotations={"bulk": "x" * 3_900_000})
         answer = registry.get("a/manifests/1")
@@ -23,7 +24,7 @@ class Manifests(RegistryTest):
         for body in (larger, iter([larger]), manifest_of(*(b"%d" % nth for nth in range(1001)))):
             self.assert_error(registry.ask("PUT", "a/manifests/2", body), 413, "SIZE_INVALID")
 
-    def test_what_a_manifest_needs(self):
+    def test_what_a_manifest_needs(self) -> None:
         registry = self.registry()
         manifest = registry.push("other", "1", b"layer")
         registry.push_blob("a", b"{}")
@@ -38,7 +39,7 @@ class Manifests(RegistryTest):
         expect(registry.put_manifest("a", "1", manifest_of(layers=[foreign], subject=descriptor(manifest))), 201)
         self.assertEqual(registry.gateway.metric('calls_total{route=""}'), 0)
 
-    def test_only_the_listed_tags_move(self):
+    def test_only_the_listed_tags_move(self) -> None:
         usual, own, strict = self.registry(), self.registry("--movable-tags", "dev-*,edge"), self.registry("--movable-tags", "")
         tags = ("1.5.0", "latest", "sha256-ab.sig", "buildcache", "dev-7", "edge")
         for name, registry, movable in (("a", usual, tags[1:4]), ("b", own, tags[4:]), ("c", strict, ())):
@@ -48,7 +49,7 @@ class Manifests(RegistryTest):
                 self.assertEqual(usual.pull(name, tag), [b"2" if tag in movable else b"1"])
         self.assert_error(strict.put_manifest("a", "1.5.0", second), 403, "DENIED", "1.5.0")
 
-    def test_another_gateway_sees_each_deletion_at_once(self):
+    def test_another_gateway_sees_each_deletion_at_once(self) -> None:
         one, other = self.registry(), self.registry()
         child = one.push("a", None, b"layer")
         index = index_of(child)
@@ -63,7 +64,7 @@ class Manifests(RegistryTest):
 
 
 class Lists(RegistryTest):
-    def test_pages_of_tags_and_repositories(self):
+    def test_pages_of_tags_and_repositories(self) -> None:
         registry = self.registry()
         for repository, tag in (("a", "3"), ("a", "1"), ("a", "2"), ("a/b", "4"), ("c", None)):
             registry.push(repository, tag)
@@ -74,13 +75,13 @@ class Lists(RegistryTest):
         self.assert_error(registry.get("a/tags/list?n=-1"), 400, "UNSUPPORTED")
         self.assert_error(registry.get("none/tags/list"), 404, "NAME_UNKNOWN")
 
-    def test_referrers(self):
+    def test_referrers(self) -> None:
         registry, subject, sbom = self.registry(), descriptor(manifest_of()), "application/spdx+json"
         target = f"a/referrers/{subject['digest']}"
         self.assertEqual(pages(registry, target, "manifests"), [[]])
         plain = registry.push("a", None, subject=subject)
         self.assertEqual(registry.put_manifest("a", None, plain).headers["OCI-Subject"], subject["digest"])
-        members = [{"artifactType": sbom, "annotations": {"by": name}} for name in ("anna", "b\u00f6rje")]
+        members: list[dict] = [{"artifactType": sbom, "annotations": {"by": name}} for name in ("anna", "b\u00f6rje")]
         typed = [descriptor(registry.push("a", None, subject=subject, **more)) | more for more in members]
         self.assertCountEqual(pages(registry, target, "manifests")[0], [descriptor(plain) | {"artifactType": CONFIG}, *typed])
         self.assertCountEqual(filter(None, pages(registry, f"{target}?n=1&artifactType={sbom}", "manifests")), [[one] for one in typed])

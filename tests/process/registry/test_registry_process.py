@@ -1,4 +1,5 @@
 """The registry's limits, its figures, its collection, and its life beside the broker."""
+# mypy: disallow-untyped-defs
 import contextlib
 import os
 import socket
@@ -10,10 +11,10 @@ from registries import Registry, RegistryTest, closing, digest_of, expect
 
 
 class Limits(RegistryTest):
-    def await_transfers(self, registry, *wanted):
+    def await_transfers(self, registry: Registry, *wanted: int) -> None:
         wait_until(lambda: tuple(map(registry.gateway.metric, ("registry_transfers", "registry_waiting_transfers"))) == wanted, f"the transfers are {wanted}")
 
-    def test_the_65th_transfer_waits_and_a_manifest_does_not(self):
+    def test_the_65th_transfer_waits_and_a_manifest_does_not(self) -> None:
         registry, layer = self.registry(), os.urandom(100_000)
         registry.push("a", "1", layer)
         stalled = [registry.send("PATCH", registry.begin_upload("a"), Content_Length=9) for _ in range(64)]
@@ -27,7 +28,7 @@ class Limits(RegistryTest):
             connection.close()
         self.await_transfers(registry, 0, 0)
 
-    def test_a_download_follows_its_client_and_ends_with_it(self):
+    def test_a_download_follows_its_client_and_ends_with_it(self) -> None:
         registry, layer = self.registry(), bytes(48 << 20)
         target = f"a/blobs/{registry.push_blob('a', layer)}"
         idle = registry.send("GET", target)
@@ -37,7 +38,7 @@ class Limits(RegistryTest):
         idle.close()
         self.await_transfers(registry, 0, 0)
 
-    def test_a_full_bucket_refuses_pushes_and_serves_pulls(self):
+    def test_a_full_bucket_refuses_pushes_and_serves_pulls(self) -> None:
         registry, layer = self.registry(), bytes(6 << 20)
         registry.push("a", "1", b"small")
         self.local("bucket set oci --max-size 2MiB")
@@ -50,7 +51,7 @@ class Limits(RegistryTest):
 
 
 class Life(RegistryTest):
-    def test_the_flag_alone_is_enough_even_if_the_usual_port_is_taken(self):
+    def test_the_flag_alone_is_enough_even_if_the_usual_port_is_taken(self) -> None:
         with socket.socket() as other:
             with contextlib.suppress(OSError):
                 other.bind(("127.0.0.1", 8000))
@@ -58,13 +59,13 @@ class Life(RegistryTest):
             gateway = Gateway(self, ["--broker", self.line, "--cache-dir", "", "--registry", "127.0.0.1:0"], self.scratch / "alone.log")
             Registry(gateway).push("a", "1")
 
-    def test_wrong_flags(self):
+    def test_wrong_flags(self) -> None:
         for flag, value in (("--movable-tags", "shop/a:dev"), ("--collect-every", "0"), ("--registry", "http://127.0.0.1:5000")):
             gateway = self.gateway(flag, value, ready=False)
             self.assertEqual(gateway.process.wait(LIMIT_S), 2)
             self.assertIn(flag, gateway.log())
 
-    def test_a_client_that_tries_tls_gets_http_and_a_web_page_nothing(self):
+    def test_a_client_that_tries_tls_gets_http_and_a_web_page_nothing(self) -> None:
         registry = self.registry()
         with socket.create_connection(("127.0.0.1", registry.port), LIMIT_S) as connection:
             connection.sendall(b"\x16\x03\x01\x00\x0a\x01")
@@ -73,7 +74,7 @@ class Life(RegistryTest):
         hosts = ("shop.example:5000", "localhost:5000", "[::1]:5000")
         self.assertEqual([registry.get("_catalog", Host=host, Accept_Language="en").status for host in hosts], [403, 200, 200])
 
-    def test_an_upload_outlasts_a_crash_of_the_broker_and_the_drain_of_its_gateway(self):
+    def test_an_upload_outlasts_a_crash_of_the_broker_and_the_drain_of_its_gateway(self) -> None:
         registry, half = self.registry(), os.urandom(700_000)
         connection = registry.send("PUT", closing(registry.begin_upload("a"), digest_of(2 * half)), half, Content_Length=2 * len(half))
         wait_until(lambda: registry.gateway.metric("registry_pushed_bytes_total") == len(half), "the gateway has a half")
@@ -87,7 +88,7 @@ class Life(RegistryTest):
         self.assertEqual(registry.gateway.process.wait(LIMIT_S), 0)
         self.assertEqual(digest_of(self.registry().get(f"a/blobs/{digest_of(2 * half)}").body), digest_of(2 * half))
 
-    def test_a_deleted_bucket_is_empty_until_a_push_creates_it(self):
+    def test_a_deleted_bucket_is_empty_until_a_push_creates_it(self) -> None:
         registry = self.registry()
         registry.push("a", "1", b"old")
         self.local("bucket delete oci --yes")
@@ -96,7 +97,7 @@ class Life(RegistryTest):
         registry.push("a", "1", b"new")
         self.assertEqual(registry.pull("a", "1"), [b"new"])
 
-    def test_the_collection_repeats_and_the_status_has_the_figures(self):
+    def test_the_collection_repeats_and_the_status_has_the_figures(self) -> None:
         registry = self.registry("--collect-every", "100ms")
         digest, before = registry.push_blob("a", b"young"), registry.gateway.metric("registry_collections_total")
         wait_until(lambda: registry.gateway.metric("registry_collections_total") >= before + 2, "it has collected twice")

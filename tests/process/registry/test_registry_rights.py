@@ -1,4 +1,5 @@
 """Logins and rights at the registry of a guarded broker."""
+# mypy: disallow-untyped-defs
 import os
 import subprocess
 
@@ -10,7 +11,7 @@ from registries import GuardedRegistryTest, closing, digest_of, expect
 
 
 class Logins(GuardedRegistryTest):
-    def test_the_root_and_all_other_paths_ask_for_basic(self):
+    def test_the_root_and_all_other_paths_ask_for_basic(self) -> None:
         secret = self.user("ci --push 'shop/>'")
         registry = self.registry()
         for client in (registry, registry.login("ci", "wrong"), registry.login("other", secret), registry.login("boss", self.admin_secret)):
@@ -21,7 +22,7 @@ class Logins(GuardedRegistryTest):
         registry.login("ci", secret).push("shop/a", "1")
         self.logged(route=":registry", principal="User:ci", method="PUT", path="/v2/shop/a/manifests/1", status=201)
 
-    def test_the_token_of_an_issuer_is_a_password(self):
+    def test_the_token_of_an_issuer_is_a_password(self) -> None:
         signer = Signer("https://ci.example")
         (self.scratch / "keys").write_text(signer.key_set())
         self.local(f"auth issuer add ci {signer.url} --audience sluice --keys {self.scratch / 'keys'} --logins")
@@ -30,16 +31,16 @@ class Logins(GuardedRegistryTest):
         client.push("a", "1")
         self.assert_error(client.get("b/tags/list"), 403, "DENIED", "User:ci:anna --pull b")
 
-    def test_plaintext_from_afar_is_not_asked_for_a_secret(self):
+    def test_plaintext_from_afar_is_not_asked_for_a_secret(self) -> None:
         registry = self.registry("--trust-proxy", "127.0.0.1")
         self.assert_error(registry.get("", X_Forwarded_For="192.0.2.1", X_Forwarded_Proto="http"), 403, "DENIED", "--tls-cert")
         expect(registry.get("", X_Forwarded_For="192.0.2.1", X_Forwarded_Proto="https"), 401)
 
-    def test_a_blob_passes_through_tls_and_http2(self):
+    def test_a_blob_passes_through_tls_and_http2(self) -> None:
         (chain, key), secret, blob = make_pair(self.scratch, "front"), self.user("ci --push a"), os.urandom(6 << 20)
         blobs = f"https://{self.registry('--tls-cert', chain, '--tls-key', key).address}/v2/a/blobs/"
 
-        def curl(*words):
+        def curl(*words: str) -> bytes:
             usual = ["curl", "-sSf", "--noproxy", "*", "--http2", "--cacert", chain, "-u", f"ci:{secret}", "-w", "%{http_version}"]
             return subprocess.check_output([*usual, *words], input=blob, timeout=LIMIT_S)
         self.assertEqual(curl("--data-binary", "@-", closing(blobs + "uploads/", digest_of(blob))), b"2")
@@ -47,7 +48,7 @@ class Logins(GuardedRegistryTest):
 
 
 class Rights(GuardedRegistryTest):
-    def test_each_request_needs_its_right(self):
+    def test_each_request_needs_its_right(self) -> None:
         registry = self.registry()
         clients = [self.client_of(registry, words) for words in ("none --own-images 'shopping/>'", "node --pull 'shop/>'", "ci --push 'shop/>'", "ops --own-images 'shop/>'")]
         manifest, upload = clients[2].push("shop/a", "1"), clients[2].begin_upload("shop/a").removeprefix("/v2/shop/a/")
@@ -62,7 +63,7 @@ class Rights(GuardedRegistryTest):
                     self.assert_error(answer, 403, "DENIED", f"{flag} shop/a")
         self.assertEqual([client.get("_catalog").json()["repositories"] for client in clients[:2]], [[], ["shop/a"]])
 
-    def test_a_mount_needs_the_right_on_its_source(self):
+    def test_a_mount_needs_the_right_on_its_source(self) -> None:
         registry = self.registry()
         owner, client = self.client_of(registry, "ops --push '>'"), self.client_of(registry, "ci --push mine --pull base")
         shared, private = owner.push_blob("base", b"shared"), owner.push_blob("private", b"private")
@@ -72,7 +73,7 @@ class Rights(GuardedRegistryTest):
         mounted = expect(client.ask("POST", f"mine/blobs/uploads/?mount={shared}&from=base"), 201)
         self.assertEqual(client.get(mounted.headers["Location"]).body, b"shared")
 
-    def test_a_revocation_stops_the_writes_under_way(self):
+    def test_a_revocation_stops_the_writes_under_way(self) -> None:
         client = self.client_of(self.registry(), "ci --push a")
         body = client.push("a", "1")
         held = [client.send("PUT", target, Content_Length=len(body)) for target in ("a/manifests/2", closing(client.begin_upload("a"), digest_of(body)))]
@@ -84,7 +85,7 @@ class Rights(GuardedRegistryTest):
             self.assertEqual(connection.getresponse().status, 403)
         wait_until(lambda: not self.rows("upload/"), "the upload is dropped")
 
-    def test_a_gateway_without_the_bucket_names_its_right(self):
+    def test_a_gateway_without_the_bucket_names_its_right(self) -> None:
         self.local("auth forget front --own 'objects.oci.>'")
         client, remedy = self.client_of(self.registry(), "ci --push a"), "auth allow front --own 'objects.oci.>'"
         self.assert_error(client.ask("POST", "a/blobs/uploads/"), 403, "DENIED", remedy)
