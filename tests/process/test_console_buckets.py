@@ -15,13 +15,15 @@ class Listings(ConsoleSetUp, GuardedRegistryTest):
 
         def listed(**more):
             answer = wait_until(lambda: (one := api.read("objects", bucket="scans", **more))["complete"] and one, "the index is read")
-            return [(one["name"], one["bytes"], one["digest"]) for one in answer["items"]]
+            return [(one["name"], one["size"], one["digest"]) for one in answer["items"]]
         for name in ("objects.plain.index", "objects.plain.data"):
             self.local(f"topic create {name}")
         self.assertEqual([api.call("GET", "objects", bucket=name)[0] for name in ("scans", "plain", "a.b")], [404, 404, 400])
         self.assertEqual(api.read("images")["items"], [])
         self.local("bucket create scans --max-size 1GiB --ttl 1h")
         self.assertEqual([(one["name"], one["max_bytes"], one["ttl_ms"]) for one in api.read("buckets")["items"]], [("scans", 1 << 30, 3_600_000)])
+        self.local("topic alter objects.scans.data --unset retention.ms --yes")
+        self.assertIsNone(api.read("buckets")["items"][0]["ttl_ms"], "the default retention is no lifetime")
         self.assertEqual(listed(), [])
         for name in "ab":
             self.local(f"object put scans/{name} -", given=b"old")
@@ -29,6 +31,8 @@ class Listings(ConsoleSetUp, GuardedRegistryTest):
         self.local("object put scans/a -", given=b"newer")
         self.local("object remove scans/b")
         self.assertEqual(listed(), [("a", 5, digest_of(b"newer"))])
+        self.assertIn("All its objects are lost", str(api.post("topic/delete", name="objects.scans.index", plan=True)))
+        self.assertIn("stops working", str(api.post("topic/settings", name="objects.scans.data", settings={"cleanup.policy": "delete"}, plan=True)))
         self.local("bucket delete scans --yes")
         self.local("object put scans/c - --create")
         self.assertEqual(listed(), [("c", 0, digest_of(b""))])
@@ -45,7 +49,7 @@ class Listings(ConsoleSetUp, GuardedRegistryTest):
 
         def images():
             answer = api.read("images")
-            return [(one["tag"], one["by"], one["instances"]) for one in answer["items"]], answer["instances_complete"]
+            return [(one["tag"], one["by"], one["running"]) for one in answer["items"]], answer["instances_complete"]
         self.local("auth allow viewer --consume objects.oci.index")
         self.assertEqual([(one["name"], one["used_bytes"]) for one in api.read("buckets")["items"]], [("oci", None)])
         self.assertEqual(images(), ([("2", "ci", 0), ("1", "ci", 0)], False))

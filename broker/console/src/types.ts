@@ -447,7 +447,7 @@ export interface Bucket {
   changed_ms: number | null;
 }
 
-export interface Objects extends List<{ name: string; digest: string; bytes: number; stored_ms: number; expires_ms: number | null }> {
+export interface Objects extends List<{ name: string; digest: string; size: number; stored_ms: number; expires_ms: number | null }> {
   complete: boolean;
   bucket: Bucket;
   objects: number;
@@ -460,16 +460,16 @@ export interface Image {
   repository: string;
   tag: string;
   digest: string;
-  bytes: number;
+  size: number;
   pushed_ms: number;
   by: string;
-  instances: number;
+  running: number;
 }
 
 export interface Images extends List<Image> {
   complete: boolean;
   repositories: number;
   tags: number;
-  running: number;
+  running_tags: number;
   instances_complete: boolean;
 }

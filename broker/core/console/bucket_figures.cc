@@ -7,7 +7,7 @@
 
 #include "broker/core/cluster_view.h"
 #include "broker/core/console/figures.h"
-#include "protocol/base/bucket_names.h"
+#include "protocol/base/bucket_settings.h"
 #include "protocol/base/size_text.h"
 
 namespace sluice::broker {
@@ -15,8 +15,19 @@ namespace {
 
 constexpr double kNearlyFullBucket = 0.9;
 
-bool may_be_of_bucket(const TopicInfo* topic) {
-  return topic != nullptr && topic->phase == TopicPhase::live && !topic->settings.deletes();
+/// A topic as clients get it, without the cluster's defaults. So both sides judge a bucket by the same rules.
+struct ToldTopic {
+  std::string_view name;
+  std::span<const PartitionPlacement> partitions;
+  std::vector<TopicSettingText> settings;
+};
+
+std::optional<ToldTopic> topic_of_bucket(const TopicInfo* topic) {
+  if (topic == nullptr || topic->phase != TopicPhase::live) return std::nullopt;
+  ToldTopic told{topic->name, topic->partitions, describe_topic_settings(topic->settings)};
+  std::erase_if(told.settings, [](const TopicSettingText& one) { return one.is_default; });
+  if (!suits_bucket(told)) return std::nullopt;
+  return told;
 }
 
 Problem nearly_full_bucket(const BucketFigures& bucket) {
@@ -36,13 +47,9 @@ Problem nearly_full_bucket(const BucketFigures& bucket) {
 }  // namespace
 
 std::optional<BucketFigures> bucket_in(const ClusterView& view, std::string_view name) {
-  const TopicInfo* const index = view.find(bucket_index_topic(name));
-  const TopicInfo* const data = view.find(bucket_data_topic(name));
-  if (!is_bucket_name(name) || !may_be_of_bucket(index) || !may_be_of_bucket(data) || index->partitions.size() != 1)
-    return std::nullopt;
-  const std::int64_t size = data->settings.retention_bytes;
-  return BucketFigures{std::string(name), size > 0 ? static_cast<std::uint64_t>(size) : kDefaultBucketBytes,
-                       data->settings.retention_ms};
+  const auto data = topic_of_bucket(view.find(bucket_data_topic(name)));
+  if (!data || !topic_of_bucket(view.find(bucket_index_topic(name)))) return std::nullopt;
+  return BucketFigures{std::string(name), bucket_max_bytes(*data), positive_setting(*data, kBucketTtlSetting, -1)};
 }
 
 std::vector<BucketFigures> buckets_in(const ClusterView& view) {

@@ -24,7 +24,7 @@ JsonText listed_object_json(const ListingPage::Item& one) {
   return JsonText::object(
       {{"name", one.name},
        {"digest", one.content.digest},
-       {"bytes", one.content.bytes},
+       {"size", one.content.bytes},
        {"stored_ms", one.content.time_ms},
        {"expires_ms", one.content.expires_ms == 0 ? JsonText() : JsonText(one.content.expires_ms)}});
 }
@@ -33,10 +33,10 @@ JsonText listed_image_json(const ListingPage::Item& one) {
   return JsonText::object({{"repository", one.repository},
                            {"tag", one.name},
                            {"digest", one.content.digest},
-                           {"bytes", one.content.bytes},
+                           {"size", one.content.bytes},
                            {"pushed_ms", one.content.time_ms},
                            {"by", one.content.user},
-                           {"instances", one.instances}});
+                           {"running", one.instances}});
 }
 
 JsonText listing_json(const ListingPage& page, JsonText (*item_json)(const ListingPage::Item&)) {
@@ -108,7 +108,7 @@ void get_images(const ApiCallPtr& call) {
     call->reply(listing_json(*page, listed_image_json)
                     .add({{"repositories", page->repositories},
                           {"tags", page->count},
-                          {"running", page->running},
+                          {"running_tags", page->running},
                           {"instances_complete", sees_all}}));
   };
   if (!exists) return reply(ListingPage());

@@ -5,6 +5,7 @@
 #include "broker/core/console/phrases.h"
 #include "broker/core/telemetry_share.h"
 #include "broker/http/api/plan.h"
+#include "protocol/base/bucket_names.h"
 #include "protocol/base/shell_word.h"
 #include "protocol/base/size_text.h"
 
@@ -53,6 +54,11 @@ void add_queues(const ApiCall& call, const Figures& figures, const std::string& 
         jobs != nullptr && jobs->unfinished() > 0 && may_see_group(call.rights(), queue.name))
       plan.effects.push_back(fmt::format("Queue {} has {} in the topic. {}", queue.name,
                                          phrase::count(jobs->unfinished(), "unfinished job"), fate));
+}
+
+void add_bucket(const ApiCall& call, const std::string& topic, Plan& plan, std::string_view fate) {
+  if (const auto part = bucket_of_topic(topic); part && bucket_in(call.broker.cluster(call.caller), part->bucket))
+    plan.effects.push_back(fmt::format("The topic belongs to the bucket {}. {}", part->bucket, fate));
 }
 
 const TopicInfo* own_topic_for(ApiCall& call, Operation operation, const std::string& name) {
@@ -164,6 +170,9 @@ void post_topic_settings(const ApiCallPtr& call) {
   if (changed->compacts() && !topic->settings.compacts())
     plan->effects.emplace_back("Records whose key has a later one are deleted for good. New records need a key.");
   if (plan->effects.empty()) plan->effects = {"No value changes."};
+  add_bucket(*call, request.name, *plan,
+             changed->deletes() ? "It stops working, and loses objects."
+                                : "The retention of its data topic holds its size, and the lifetime of new objects.");
   if (plan->goes_ahead(*call))
     call->broker.topics().alter_topics(
         call->caller, {request}, kApiLimit,
@@ -217,6 +226,7 @@ void post_topic_delete(const ApiCallPtr& call) {
                                  bound + phrase::count(sums.records, "record"), size_text(sums.bytes))};
     add_readers(*call, *figures, name, *plan, [](const PositionFigures& one) { return one.lag().value_or(0); });
     add_queues(*call, *figures, name, *plan, "It loses them.");
+    add_bucket(*call, name, *plan, "All its objects are lost.");
     if (sums.newest_ms >= 0)
       plan->effects.push_back(
           fmt::format("Its newest record is {} old.", phrase::duration(figures->time_ms - sums.newest_ms)));

@@ -57,7 +57,7 @@ function Tiles({ listing: { bucket, complete, objects, object_bytes, uploads, up
 export function BucketPage() {
   const name = parameter("name") ?? "";
   const { data: listing, error } = usePoll<Objects>("objects", { ...listParameters(), bucket: name });
-  const actions = <><Filter label="Filter by name or digest" />{name === IMAGE_BUCKET && <a class="button" href={href("images")}>Show the images</a>}</>;
+  const actions = <><Filter label="Filter by name" />{name === IMAGE_BUCKET && <a class="button" href={href("images")}>Show the images</a>}</>;
   return (
     <Page title={"Bucket " + name} command={"sluice object list " + word(name)} error={error} actions={actions}>
       {listing && (
@@ -69,7 +69,7 @@ export function BucketPage() {
             <Table label="Objects" rows={listing.items} keyOf={(object) => object.name} columns={[
               { name: "Object", cell: (object) => visible(object.name) },
               { name: "Digest", cell: (object) => <Digest digest={object.digest} /> },
-              { name: "Size", figure: true, cell: (object) => size(object.bytes) },
+              { name: "Size", figure: true, cell: (object) => size(object.size) },
               { name: "Stored", figure: true, cell: (object) => ago(object.stored_ms) },
               { name: "Expires", figure: true, cell: ({ expires_ms }) => (expires_ms === null ? "-" : "in " + duration(expires_ms - Date.now())) },
             ]} />
