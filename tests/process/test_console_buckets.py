@@ -46,6 +46,8 @@ class Listings(ConsoleSetUp, GuardedRegistryTest):
         self.assertEqual(api.read("buckets")["items"], [])
         for (status, answer), cure in ((api.call("GET", "images"), "objects.oci.index"), (api.call("GET", "objects", bucket="scans"), "'objects.scans.>'")):
             self.assertEqual((status, answer["command"]), (403, f"sluice auth allow viewer --consume {cure}"))
+        of_gateway = self.api_of(self.node, self.user("edge --gateway sluice-gateway")).call("GET", "images")[1]
+        self.assertEqual(of_gateway["command"], "sluice auth allow edge --own 'objects.oci.>'")
 
         def images():
             answer = api.read("images")

@@ -6,6 +6,7 @@
 
 #include "broker/core/access/image_rights.h"
 #include "broker/core/access/issuer_rows.h"
+#include "broker/core/access/row_rights.h"
 #include "broker/core/registry/instance.h"
 #include "protocol/base/bucket_names.h"
 #include "protocol/base/shell_word.h"
@@ -109,6 +110,11 @@ std::string command_for(const Denial& denial, const Access& access, std::string_
   }
   if (const std::string_view service = service_of_denied_layer(denial); is_prefix && !service.empty())
     return fmt::format("sluice auth allow {} {}", who, rights_text({Resource::service, Operation::serve}, service));
+  // A registry would meet one denial after another.
+  if (const auto part = bucket_of_topic(name); part && part->bucket == kImageBucket &&
+                                               denial.right.resource == Resource::topic &&
+                                               access.allows(kToActAsGateway, kClusterName))
+    return fmt::format("sluice auth allow {} --own '{}{}.>'", who, kBucketTopicPrefix, kImageBucket);
   // A client must not get a command for many names by asking for one that looks like a pattern.
   const bool is_pattern = denial.name.ends_with('>') || denial.name == kEveryName;
   std::string names = is_pattern ? "NAME" : is_prefix ? denial.name + ">" : denial.name;

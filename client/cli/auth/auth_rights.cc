@@ -186,8 +186,9 @@ Result<void> check_grant(const Grant& grant) {
         "letters, digits, '-' and '_'");
   const std::string_view stem = std::string_view(grant.name).substr(0, grant.name.size() - grant.name.ends_with('>'));
   if (stem.find_first_of("*>") != std::string_view::npos)
-    return wrong(
-        "the only wildcard is > at the end: 'shop.>' means all names that begin with 'shop.', and '>' all names");
+    return wrong(fmt::format(
+        "the only wildcard is > at the end: '{0}>' means all names that begin with '{0}', and '>' all names",
+        is_for_images(grant.kind) ? "shop/" : "shop."));
   const auto has_only = [&](std::string_view signs) {
     return std::ranges::all_of(
         stem, [&](char c) { return std::isalnum(static_cast<unsigned char>(c)) || signs.find(c) != signs.npos; });

@@ -60,7 +60,7 @@ TEST(AuthRights, TheOptionsForImagesBuildOnEachOtherAndOpenNoTopic) {
   EXPECT_EQ(rights_on({consume, "objects.>"}, orders), 1);
   EXPECT_EQ(operations_in(rules_to_deny(kWeb, {{push, "a"}})), RightWords{"no write on topic objects.oci.repo/a"});
   for (const char* name : {"Shop", "shop/", "/shop", "shop:1.5", "shop/*"})
-    EXPECT_FALSE(check_grant({pull, name})) << name;
+    EXPECT_NE(check_grant({pull, name}).error().message.find("'shop/>'"), std::string::npos) << name;
 }
 
 TEST(AuthRights, ForgettingTransactionsKeepsTheMonitor) {

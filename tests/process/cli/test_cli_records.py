@@ -58,7 +58,7 @@ class RoundTrips(CliTest):
     def test_a_line_that_is_too_long_is_told(self):
         self.topic("orders")
         done = self.refused("produce", "orders", given=b"a\n" + b"x" * (3 * MIB) + b"\nb\n",
-                            says=("line 2 was not sent, and nothing behind it", "max.message.bytes", self.broker_text()))
+                            says=("line 2 was not sent, and nothing behind it", "max.message.bytes=BYTES`; `sluice object put`", self.broker_text()))
         self.assertEqual(done.status, 1)
         self.assertEqual(self.ok("consume", "orders").out, b"a\n")
         self.refused("produce", "orders", given=b"b\n" + b"x" * (65 * MIB), says=("line 2", "64.0 MiB"))
