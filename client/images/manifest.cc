@@ -68,6 +68,7 @@ class ManifestReader {
 
   Result<Manifest> read(std::string_view content_type) {
     if (member(root_, "schemaVersion") != 2) refuse("schemaVersion must be 2");
+    check_spelling();
     read_type(content_type);
     manifest_.artifact_type = media_type(root_, "artifactType");
     is_index_type(manifest_.media_type) ? read_index() : read_image();
@@ -88,6 +89,13 @@ class ManifestReader {
   bool has(const char* name) const { return !member(root_, name).is_null(); }
   void refuse(std::string_view why) {
     if (!fault_) fault_ = invalid_manifest(why);
+  }
+
+  /// Clients in Go read `Layers` as `layers`. Such an image would work until its blobs are collected.
+  void check_spelling() {
+    for (auto at = root_.begin(); at != root_.end(); ++at)
+      for (const char* name : {"config", "layers", "manifests"})
+        if (at.key() != name && same_word(at.key(), name)) refuse(fmt::format("{} must be in lower case", at.key()));
   }
 
   /// A general Content-Type, such as curl's, leaves the choice to the document.

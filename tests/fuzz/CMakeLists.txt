@@ -49,6 +49,7 @@ sluice_fuzz(search_fuzz sluice_search)
 sluice_fuzz(otlp_split_fuzz sluice_gateway_exports)
 sluice_fuzz(web_server_fuzz sluice_web sluice_sim_net)
 sluice_fuzz(gateway_route_fuzz sluice_gateway)
+sluice_fuzz(image_manifest_fuzz sluice_images)
 set(documents apply/document.cc apply/yaml_text.cc config/config_nested_json.cc config/config_tree.cc config/config_yaml.cc
   config/yaml_scalar.cc)
 list(TRANSFORM documents PREPEND ${PROJECT_SOURCE_DIR}/client/cli/)

@@ -1,0 +1,1 @@
+sluice_test(images_test DEPENDS sluice_images)
