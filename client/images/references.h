@@ -40,7 +40,7 @@ Result<StoredManifest> read_manifest(const Index& index, std::string_view reposi
 
 /// One write.
 struct Addition {
-  Writes writes = {};
+  Writes writes = {};  ///< the first one rewrites the object, if that exists
   /// Set: the object is missing. The same write must store it, and expect this revision of its name.
   std::optional<std::int64_t> stores_object = {};
   StoredManifest target = {};  ///< a blob has only its digest

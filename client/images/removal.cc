@@ -181,6 +181,7 @@ Result<Removal> plan_prune(const Repository& repository, const PruneRules& rules
   Digests chosen;
   std::size_t all = 0, tagged = 0;
   for (const auto& [at_ms, digest] : images_by_time(repository)) {
+    if (rules.only_untagged && !repository.manifests.at(digest).tags.empty()) continue;
     const bool is_new = all++ < rules.keep;
     const bool has_new_tag = has_own_tag(repository, digest) && tagged++ < rules.keep;
     const bool is_young = rules.older_than.count() > 0 && rules.now_ms - at_ms < rules.older_than.count();

@@ -30,6 +30,7 @@ struct PruneRules {
   std::size_t keep = 0;                       ///< the newest images stay, and so do the newest ones with tags
   std::chrono::milliseconds older_than = {};  ///< younger images stay; 0: any age
   std::int64_t now_ms = 0;
+  bool only_untagged = false;  ///< images with tags stay, and do not count
 };
 
 /// The registry's DELETE removes a tag alone, or a manifest with its tags. Faults: manifest_unknown, manifest_in_use.

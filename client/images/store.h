@@ -32,7 +32,7 @@ class Store {
 
   /// Fault: blob_unknown.
   void find_blob(std::string repository, std::string digest, Done<LinkedBlob> done) const;
-  /// Ends an upload whose bytes have this digest, and links the blob. The upload is dropped if the blob exists.
+  /// Ends an upload whose bytes have this digest, and links the blob. The upload is dropped if the blob is readable.
   void link(std::string repository, std::string digest, Upload upload, Done<void> done) const;
   /// Links a blob of the repository `from`. Fault: blob_unknown.
   void mount(std::string repository, std::string digest, std::string from, Done<void> done) const;

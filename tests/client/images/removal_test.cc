@@ -52,6 +52,13 @@ TEST_F(Removals, ImagesWithoutTagsAndSignaturesDisplaceNoRelease) {
   EXPECT_TRUE(prune(1).writes.empty());
 }
 
+TEST_F(Removals, APruneOfUntaggedImagesKeepsAllPartsOfReleases) {
+  push_image({"bill"}, "", with_subject(push(index_of({push_image({"a"})}), "1")));
+  const std::string oldest = push_image({"b"}, "latest");
+  for (const char* layer : {"c", "d"}) push_image({layer}, "latest");
+  EXPECT_EQ(plan_prune(repository(), {.keep = 1, .only_untagged = true}, {})->manifests, Texts{digest_of(oldest)});
+}
+
 TEST_F(Removals, ANewTagMakesAnImageYoung) {
   const std::string promoted = push_image({"a"}, "1");
   push_image({"b"}, "2");
