@@ -2,7 +2,6 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
 #include <charconv>
 #include <set>
 
@@ -14,8 +13,6 @@
 namespace sluice::cli {
 namespace {
 
-constexpr std::string_view kSizeSetting = "retention.bytes", kTtlSetting = "retention.ms";
-
 /// Negative: the text is no such number.
 std::int64_t number_with_units(std::string_view setting, std::string_view text) {
   const std::string plain = without_units(setting, text).value_or("");
@@ -24,28 +21,16 @@ std::int64_t number_with_units(std::string_view setting, std::string_view text) 
   return std::from_chars(plain.data(), end, number).ptr == end ? number : -1;
 }
 
-std::string_view own_setting(const TopicInfo& topic, std::string_view name) {
-  const auto found = std::ranges::find(topic.settings, name, &Setting::name);
-  return found == topic.settings.end() ? std::string_view() : found->value;
-}
-
-StoredLimits stored_limits(const TopicInfo& data) {
-  const auto number = [&](std::string_view name) { return number_with_units(name, own_setting(data, name)); };
-  const std::int64_t bytes = number(kSizeSetting);
-  return {bytes > 0 ? static_cast<std::uint64_t>(bytes) : kDefaultBucketBytes,
-          std::chrono::milliseconds(std::max<std::int64_t>(number(kTtlSetting), 0))};
-}
-
 }  // namespace
 
 Result<std::uint64_t> parse_byte_count(std::string_view text) {
-  const std::int64_t bytes = number_with_units(kSizeSetting, text);
+  const std::int64_t bytes = number_with_units(kBucketSizeSetting, text);
   if (bytes >= 0) return static_cast<std::uint64_t>(bytes);
   return invalid_argument(fmt::format("'{}' is no size such as 4096, 512KiB, 50GiB or 100MB", visible(text)));
 }
 
 Result<std::chrono::milliseconds> parse_lifetime(std::string_view text) {
-  const std::int64_t time_ms = number_with_units(kTtlSetting, text);
+  const std::int64_t time_ms = number_with_units(kBucketTtlSetting, text);
   const bool has_unit = text.find_first_not_of("0123456789") != std::string_view::npos;
   if (time_ms == 0 || (time_ms > 0 && has_unit)) return std::chrono::milliseconds(time_ms);
   return invalid_argument(fmt::format("'{}' is no duration with a unit, such as 90s, 1h30m, 7d or 2w", visible(text)));
@@ -64,33 +49,29 @@ Result<std::chrono::milliseconds> parse_bucket_ttl(std::string_view bucket, std:
   return invalid_argument("the images in 'oci' do not expire; `sluice image prune` removes old ones");
 }
 
-std::string bucket_size_text(std::uint64_t bytes) { return with_units(kSizeSetting, std::to_string(bytes)); }
+std::string bucket_size_text(std::uint64_t bytes) { return with_units(kBucketSizeSetting, std::to_string(bytes)); }
 
 std::string bucket_ttl_text(std::chrono::milliseconds ttl) {
-  return ttl.count() == 0 ? "none" : with_units(kTtlSetting, std::to_string(ttl.count()));
-}
-
-bool fits_bucket(const TopicInfo& topic) {
-  const auto part = bucket_of_topic(topic.name);
-  return part && own_setting(topic, "cleanup.policy") == "compact" && (!part->is_index || topic.partitions.size() == 1);
+  return ttl.count() == 0 ? "none" : with_units(kBucketTtlSetting, std::to_string(ttl.count()));
 }
 
 std::map<std::string, StoredLimits> buckets_among(const std::vector<TopicInfo>& topics) {
   std::map<std::string, StoredLimits> buckets;
   std::set<std::string_view> indexed;
   for (const TopicInfo& topic : topics) {
-    if (!fits_bucket(topic)) continue;
+    if (!suits_bucket(topic)) continue;
     if (const BucketTopic part = *bucket_of_topic(topic.name); part.is_index)
       indexed.insert(part.bucket);
     else
-      buckets.emplace(part.bucket, stored_limits(topic));
+      buckets.emplace(part.bucket,
+                      StoredLimits{bucket_max_bytes(topic), std::chrono::milliseconds(bucket_ttl_ms(topic))});
   }
   std::erase_if(buckets, [&](const auto& bucket) { return !indexed.contains(bucket.first); });
   return buckets;
 }
 
 std::string bucket_risk(const TopicInfo& topic) {
-  if (!fits_bucket(topic)) return "";
+  if (!suits_bucket(topic)) return "";
   return fmt::format("'{}' is a part of the bucket '{}', whose files this can ruin", topic.name,
                      bucket_of_topic(topic.name)->bucket);
 }

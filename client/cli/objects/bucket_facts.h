@@ -5,7 +5,7 @@
 #include <map>
 
 #include "client/cli/base/session.h"
-#include "protocol/base/bucket_names.h"
+#include "protocol/base/bucket_settings.h"
 
 namespace sluice::cli {
 
@@ -27,8 +27,6 @@ struct StoredLimits {
   std::uint64_t max_bytes = kDefaultBucketBytes;
   std::chrono::milliseconds ttl{0};
 };
-/// Whether the topic has the name and the form of a bucket's topic.
-bool fits_bucket(const TopicInfo& topic);
 /// Returns the buckets that have both their topics in the list.
 std::map<std::string, StoredLimits> buckets_among(const std::vector<TopicInfo>& topics);
 

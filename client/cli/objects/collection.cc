@@ -58,7 +58,7 @@ std::string collection_text(const CollectReport& report) {
        {"abandoned", some(report.abandoned_uploads, "upload")},
        {"stray", some(report.stray_chunks, "chunk", " without an object")},
        {"freed", fmt::format("{} of {}", size_text(report.freed_bytes), count_of(report.removed, "file"))},
-       {"waiting", some(report.waiting, "file",
+       {"waiting", some(report.waiting_bytes == 0 ? 0 : report.waiting, "file",
                         fmt::format(" with {} in the trash; --now skips its hour", size_text(report.waiting_bytes)))},
        {"spared", some(report.open_uploads, "unfinished upload", "; --idle 15m ends those that stand still")},
        {"damaged", some(report.unreadable_rows, "row", " of the index, which this release can't read")}});

@@ -4,6 +4,7 @@
 
 #include <cstring>
 #include <nlohmann/json.hpp>
+#include <thread>
 
 #include "client/cli/config/config.h"
 #include "client/cli/objects/objects.h"
@@ -33,6 +34,7 @@ class ObjectPut {
   int store(const Bucket& bucket, int fd);
   Result<void> check_condition(const Bucket& bucket) const;
   Result<void> send(Transfer& transfer, const Upload& upload, int fd);
+  void drop(const Upload& upload) const;
   bool has_changed(int fd) const;
   int fail(const Error& error) const;
   int fail_to_read(std::string_view reason) const;
@@ -102,7 +104,7 @@ int ObjectPut::store(const Bucket& bucket, int fd) {
   transfer.end_line();
   if (!stored) {
     const int status = fail(stored.error());
-    std::ignore = upload->abort().get();  // otherwise it is collected after a day
+    drop(*upload);
     return status;
   }
   if (given_.output == "json") return session_.print(config_json(object_json(path_.bucket, *stored)));
@@ -124,6 +126,18 @@ Result<void> ObjectPut::send(Transfer& transfer, const Upload& upload, int fd) {
     is_last = piece->size() < piece_bytes;
   }
   return {};
+}
+
+/// The broker may be gone, so the wait is short.
+void ObjectPut::drop(const Upload& upload) const {
+  constexpr std::chrono::milliseconds kPatience{10'000}, kLookEvery{10};
+  const auto end = std::chrono::steady_clock::now() + std::min(kPatience, session_.timeout());
+  const Pending<void> dropped = upload.abort();
+  while (!dropped.ready() && std::chrono::steady_clock::now() < end) std::this_thread::sleep_for(kLookEvery);
+  if (dropped.ready() && dropped.get()) return;
+  session_.note(fmt::format(
+      "the unfinished upload may take space for a day; `sluice object collect {} --idle 15m` ends it earlier",
+      path_.bucket));
 }
 
 bool ObjectPut::has_changed(int fd) const {

@@ -53,7 +53,10 @@ class Trimming {
 int Trimming::find_pieces(const Admin& admin, From before) {
   auto told = admin.describe_topic(given_.name, session_.timeout()).get();
   if (!told) return session_.complain(attempt_, told.error());
-  warn_of_bucket(session_, told->topic);
+  // The broker refuses this, too. But it advises a policy that would delete the files.
+  if (suits_bucket(told->topic))
+    return session_.complain(bucket_risk(told->topic),
+                             "remove objects or images; `sluice bucket describe` shows the garbage");
   const auto count = static_cast<std::int64_t>(told->partitions.size());
   if (given_.partition && (*given_.partition < 0 || *given_.partition >= count))
     return session_.complain(fmt::format("'{}' has no partition {}", given_.name, *given_.partition),

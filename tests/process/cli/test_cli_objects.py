@@ -91,6 +91,18 @@ class Transfers(ObjectsTest):
         put.stdin.close()
         self.assertEqual((put.wait(LIMIT_S), self.get("b/x"), self.usage()["uploads"]), (INTERRUPTED, b"old", 0))
 
+    def test_transfers_outlast_a_crash_of_the_broker(self):
+        self.put("b/x", SCAN * 8)
+        get, put, impatient = self.start("object", "get", "b/x"), self.half_a_put("b/y"), self.half_a_put("b/z", "--timeout", "3")
+        first = get.stdout.read(1)
+        self.node.keep_ports()
+        self.node.kill()
+        impatient.send_signal(signal.SIGINT)
+        self.assertIn(b"--idle", impatient.communicate(timeout=LIMIT_S)[1])
+        self.node.start()
+        put.communicate(SCAN, timeout=LIMIT_S)
+        self.assertTrue((first + get.stdout.read(), self.get("b/y")) == (SCAN * 8, SCAN * 2))
+
     def test_a_file_that_changes_is_refused(self):
         path = self.files / "log"
         path.write_bytes(SCAN)
@@ -152,7 +164,8 @@ class Names(ObjectsTest):
         self.assertEqual(self.ok("bucket", "list", "-o", "json").json(), [{"name": "b", "used_bytes": 0, "max_bytes": 10 << 30, "ttl_ms": None}])
 
     def test_topics_and_buckets_protect_each_other(self):
-        for words in ("delete objects.b.data", "alter objects.b.index --partitions 2", "alter objects.b.data --unset cleanup.policy"):
+        for words in ("delete objects.b.data", "alter objects.b.index --partitions 2", "alter objects.b.data --unset cleanup.policy",
+                      "trim objects.b.data --before end --yes"):
             self.refused("topic", *words.split(), says=["a part of the bucket 'b'"])
         self.topic("objects.mine.data")
         for words in ("bucket create mine", "bucket delete mine --yes", "bucket set mine --ttl 1s", "object put mine/x - --create"):

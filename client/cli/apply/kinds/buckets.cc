@@ -46,7 +46,7 @@ void check_bucket_topics(Plan& plan, const Change& change, const PresentBucket& 
       return plan.refuse(change.id(),
                          fmt::format("its topic '{}' is in a section `topics`; keep only one of the two", topic));
   for (const TopicInfo& topic : present.topics)
-    if (!fits_bucket(topic))
+    if (!suits_bucket(topic))
       return plan.refuse(change.id(), fmt::format("the topic '{}' has other settings than those of a bucket; choose "
                                                   "another name, or repair the topic",
                                                   topic.name));

@@ -108,7 +108,7 @@ void plan_present_topic(Plan& plan, Change& change, const WantedTopic& wanted, T
   plan_partitions(plan, change, told.partitions.size(), wanted.partitions);
   const std::vector<SettingChange> settings = setting_changes(told.topic, wanted.values);
   explain_settings(settings, told, change);
-  if (!change.details.empty() && plan.claims.contains(change.id()) && fits_bucket(told.topic))
+  if (!change.details.empty() && plan.claims.contains(change.id()) && suits_bucket(told.topic))
     change.risks.push_back(bucket_risk(told.topic) + "; the section `buckets` has its limits");
   plan.topics[change.name] = {true, true, wanted.memory, retention_of(told).bytes >= 0,
                               std::max<std::size_t>(wanted.partitions, told.partitions.size())};
