@@ -37,7 +37,8 @@ Depot::Depot(Desk& desk, Admission& admission, const FollowedKeys& auth, UniqueF
 
 void refuse_visit(Visit& visit, const Failure& failure) {
   // Each push asks for blobs that are missing, and the figures should not show that as errors.
-  if (failure.kind.status == 404 && visit.request().method == "HEAD") return visit.reply(answer_for(failure));
+  if (failure.kind.code.ends_with("_UNKNOWN") && visit.request().method == "HEAD")
+    return visit.reply(answer_for(failure));
   visit.refuse_with(answer_for(failure), failure.kind.reason, failure.cause.empty() ? failure.message : failure.cause);
 }
 
@@ -71,7 +72,10 @@ const broker::Access* Call::admit() {
   const Right right = right_for(endpoint_.kind, request_.method);
   const std::string rule_name = broker::repository_rule_name(endpoint_.repository);
   if (endpoint_.repository.empty() || sender->access->allows(right, rule_name)) return sender->access;
-  refuse({kForbidden, denial_text(*sender, right, rule_name)});
+  Failure denial{kForbidden, denial_text(*sender, right, rule_name)};
+  // A push begins with this request, whose answer can't carry the message. After a 404, the pusher's POST gets it.
+  if (endpoint_.kind == Endpoint::Kind::blob && request_.method == "HEAD") denial.kind.status = 404;
+  refuse(denial);
   return nullptr;
 }
 

@@ -70,6 +70,8 @@ class Rights(GuardedRegistryTest):
         for query in ("&from=private", "&from=base", "&from=base/../private", ""):
             self.assertIn("/uploads/", expect(client.ask("POST", f"mine/blobs/uploads/?mount={private}{query}"), 202).headers["Location"])
         self.assert_error(client.get(f"mine/blobs/{private}"), 404, "BLOB_UNKNOWN")
+        expect(client.ask("HEAD", f"private/blobs/{private}"), 404)
+        self.logged(method="HEAD", status=404, reason="forbidden")
         mounted = expect(client.ask("POST", f"mine/blobs/uploads/?mount={shared}&from=base"), 201)
         self.assertEqual(client.get(mounted.headers["Location"]).body, b"shared")
 
@@ -92,3 +94,11 @@ class Rights(GuardedRegistryTest):
         client.gateway.await_problem("missing_right")
         self.local(remedy)
         client.push("a", "1")
+
+    def test_with_an_existing_bucket_the_gateway_need_not_own_it(self) -> None:
+        for words in ("auth forget front --own 'objects.oci.>'", "bucket create oci", "auth allow front --consume 'objects.oci.>' --produce 'objects.oci.>'"):
+            self.local(words)
+        client = self.client_of(self.registry("--collect-every", "100ms"), "ci --push a")
+        client.push("a", "1", b"layer")
+        self.assertEqual(client.pull("a", "1"), [b"layer"])
+        wait_until(lambda: client.gateway.metric("registry_collections_total"), "it collects")
