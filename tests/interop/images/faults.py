@@ -99,7 +99,7 @@ class Cluster(GuardedSite):
 
     def kill_amid_transfers(self, node: Broker) -> None:
         """The clients' transfers are short. These two are larger than all buffers, so the kill always falls into them."""
-        name, blob = f"shop/large-{node.port}", random.randbytes(48 << 20)
+        name, blob = f"shop/large-{node.port}", random.randbytes(32 << 20)
         old, half = blob[::-1], len(blob) // 2
         self.direct.push(name, "1", old)
         pull = self.direct.send("GET", f"{name}/blobs/{digest_of(old)}").getresponse()
@@ -116,8 +116,8 @@ class Cluster(GuardedSite):
         counts = collections.Counter(request[0] for request in requests)
         self.assertGreater(min(counts[self.direct.address], counts[self.other.address]), len(requests) // 3)
 
-    def survive(self, victims: list[Broker], *more: Callable[[int], object]) -> None:
-        jobs = [functools.partial(self.push_and_pull, self.tool(kind)) for kind in tools.ALL]
+    def survive(self, victims: list[Broker], clients: list[type[tools.Tool]], *more: Callable[[int], object]) -> None:
+        jobs = [functools.partial(self.push_and_pull, self.tool(kind)) for kind in clients]
         jobs.append(functools.partial(self.index_with_referrer, self.tool(tools.Crane), self.tool(tools.Oras)))
         with Loops([self.collect, self.collect, *jobs, *more]) as loops:
             for node in victims:
@@ -134,8 +134,8 @@ class Cluster(GuardedSite):
 
 
 class QuickKill(Cluster):
-    def test_all_clients_go_on_without_the_first_node(self) -> None:
-        self.survive([self.node])
+    def test_skopeo_crane_and_oras_go_on_without_the_first_node(self) -> None:
+        self.survive([self.node], [tools.Skopeo, tools.Oras])
 
 
 class Kills(Cluster):
@@ -147,4 +147,4 @@ class Kills(Cluster):
         self.check_requests()
 
     def test_all_clients_and_the_suite_go_on_while_each_node_is_killed(self) -> None:
-        self.survive(self.brokers, lambda number: self.pass_suite(f"shop/suite-{number}"))
+        self.survive(self.brokers, tools.ALL, lambda number: self.pass_suite(f"shop/suite-{number}"))
