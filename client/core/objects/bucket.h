@@ -9,6 +9,7 @@
 #include "client/core/objects/bucket_data.h"
 #include "client/core/objects/bucket_index.h"
 #include "client/core/objects/bucket_topics.h"
+#include "client/core/objects/chunk_window.h"
 #include "client/core/objects/content_hash.h"
 
 namespace sluice::objects {
@@ -77,6 +78,7 @@ struct sluice_objects::Bucket::Impl : std::enable_shared_from_this<Impl> {
   const sluice::objects::BucketTopics topics;
   sluice::objects::BucketIndex index;
   sluice::objects::BucketData data;
+  sluice::objects::ChunkWindow window;
   sluice::objects::CollectionPlace collection;
   sluice::objects::SweptOffsets swept;
   std::map<std::string, sluice::objects::PausedHash> paused;  ///< by upload; at most `max_uploads`

@@ -44,10 +44,10 @@ void ChunkWriter::send(std::deque<std::string>& chunks, bool all, const Done<voi
   };
   for (; !chunks.empty() && (all || chunks.front().size() == row_.chunk_bytes); chunks.pop_front()) {
     const auto bytes = static_cast<std::uint32_t>(chunks.front().size());
-    if (in_flight_.size() >= bucket_->options.chunks_in_flight) return await_oldest(again);
+    if (in_flight_.size() >= most_in_flight()) return await_oldest(again);
     if (next_number_ == row_.reserved || bytes > room_bytes_) return find_room(bytes, again);
-    in_flight_.push_back(
-        {next_number_, bytes, bucket_->data.publish(row_.partition, {row_.upload, next_number_}, chunks.front())});
+    in_flight_.push_back({next_number_, bytes, now(),
+                          bucket_->data.publish(row_.partition, {row_.upload, next_number_}, chunks.front())});
     ++next_number_;
     room_bytes_ -= bytes;
   }
@@ -56,12 +56,22 @@ void ChunkWriter::send(std::deque<std::string>& chunks, bool all, const Done<voi
   done({});
 }
 
+std::uint32_t ChunkWriter::most_in_flight() const {
+  const std::uint32_t most = bucket_->options.chunks_in_flight;
+  if (bucket_->core->cluster.nodes().size() <= 1) return most;
+  // A reservation measures the round trip, so it must not queue behind chunks.
+  return next_number_ == row_.reserved ? 1 : bucket_->window.chunks(most);
+}
+
 void ChunkWriter::await_oldest(const Done<void>& done) {
   const Flight oldest = std::move(in_flight_.front());
   in_flight_.pop_front();
   ++unsettled_;
+  const bool is_timed = oldest.bytes == row_.chunk_bytes && !oldest.outcome.ready();
   await(bucket_->core, oldest.outcome,
-        [this, number = oldest.number, bytes = oldest.bytes, done](const Result<Published>& stored) {
+        [this, number = oldest.number, bytes = oldest.bytes, sent_at = oldest.sent_at, is_timed,
+         done](const Result<Published>& stored) {
+          if (stored && is_timed) bucket_->window.note_chunk(now() - sent_at);
           if (stored || stored.error().code != ErrorCode::outcome_unknown) --unsettled_;
           done(stored ? add_to_extents(number, bytes, stored->offset) : stored.error());
         });
@@ -124,13 +134,14 @@ void ChunkWriter::save(const Done<void>& done) {
   if (failure_) return done(*failure_);
   row_.time_ms = bucket_->now_ms();
   bucket_->index.write({{upload_key(row_.upload), encode_object_row(row_), revision_}},
-                       [this, done](const Result<std::int64_t>& stored) {
+                       [this, began = now(), done](const Result<std::int64_t>& stored) {
                          if (!stored) {
                            const Error& why = stored.error();
                            return done(fail(why.code == ErrorCode::conflict ? check_row().error_or(why) : why));
                          }
                          revision_ = *stored;
                          saved_at_ = now();
+                         bucket_->window.note_row(saved_at_ - began);
                          has_news_ = false;
                          owns_row_ = true;
                          done({});

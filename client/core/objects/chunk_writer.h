@@ -45,8 +45,10 @@ class ChunkWriter {
  private:
   struct Flight {
     std::uint32_t number = 0, bytes = 0;
+    SteadyTime sent_at;
     Pending<Published> outcome;
   };
+  std::uint32_t most_in_flight() const;
   void await_oldest(const Done<void>& done);
   Result<void> add_to_extents(std::uint32_t number, std::uint32_t bytes, std::int64_t offset);
   void find_room(std::uint64_t bytes, const Done<void>& done);
