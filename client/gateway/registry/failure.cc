@@ -45,7 +45,8 @@ Failure failure_of(const Refusal& refusal, std::string cause) {
 Failure failure_of(const Error& error) {
   if (const auto kind = kind_of(images::fault_of(error))) return {*kind, error.message};
   if (is_outage(error) || error.code == ErrorCode::conflict)
-    return failure_of({503, refusals::kUnavailable.reason, "The registry's broker is away or busy. Try again."},
+    return failure_of({503, refusals::kUnavailable.reason,
+                       "The registry's broker is away or busy. Try again. `sluice status` has the cause."},
                       error.message);
   switch (error.code) {
     case ErrorCode::too_large: return {kTooLarge, error.message};

@@ -6,9 +6,9 @@
 namespace sluice::gateway::registry {
 namespace {
 
-constexpr Refusal kFromPage{
-    403, refusals::kWrongOrigin.reason,
-    "The registry takes no requests from web pages. A browser must use https, localhost or an address."};
+constexpr Refusal kFromPage{403, refusals::kWrongOrigin.reason,
+                            "The registry takes no requests from web pages. It refuses the header Origin, and a "
+                            "browser that uses a name without https."};
 
 /// Any page can make a browser post to loopback, where an open registry asks for no login. A page whose name leads to this
 /// address can also read, and sends no Origin then. But it can't remove the browser's Accept-Language.
@@ -35,6 +35,10 @@ class WiredRegistry final : public Registry {
   bool has_started() const override { return depot_.upkeep.has_started(); }
 
   void serve(web::Exchange& exchange) override {
+    // Load balancers probe this path, without a login.
+    if (exchange.request().path() == "/")
+      return exchange.reply(200, {{"Content-Type", "text/plain"}},
+                            "This is a registry of images. Its API is at /v2/.\n");
     auto owned = std::make_unique<Visit>(desk_, exchange);
     Visit& visit = *owned;
     exchange.keep(std::move(owned));

@@ -57,10 +57,13 @@ void Upkeep::report(const Error& error) {
   if (!is_open_ && own_problem_.is_raised()) return;
   has_met_damage_ = error.code == ErrorCode::corrupt;
   if (error.code == ErrorCode::no_space)
-    failed_call_.raise({"no_space", "the registry refuses pushes: " + error.message,
+    failed_call_.raise({"no_space", "the registry has refused a push: " + error.message,
                         "`sluice bucket describe oci` shows the space, and `sluice image prune` removes old images"});
-  else
+  else if (error.code == ErrorCode::unauthorized)
     failed_call_.raise("the registry fails calls", asking_for(kBucketRight, error));
+  else
+    failed_call_.raise({std::string(error_name(error.code)), "the registry fails calls: " + error.message,
+                        "Check `sluice status` and `sluice bucket describe oci`. The access log names the repository"});
   failure_ends_.set(std::chrono::minutes(2));
 }
 

@@ -11,7 +11,7 @@ from registries import GuardedRegistryTest, closing, digest_of, expect
 
 
 class Logins(GuardedRegistryTest):
-    def test_the_root_and_all_other_paths_ask_for_basic(self) -> None:
+    def test_all_paths_of_the_api_ask_for_basic(self) -> None:
         secret = self.user("ci --push 'shop/>'")
         registry = self.registry()
         for client in (registry, registry.login("ci", "wrong"), registry.login("other", secret), registry.login("boss", self.admin_secret)):
@@ -19,6 +19,7 @@ class Logins(GuardedRegistryTest):
                 answer = client.ask(method, target)
                 self.assert_error(answer, 401, "UNAUTHORIZED", "docker login")
                 self.assertEqual((answer.headers["WWW-Authenticate"], answer.headers["Docker-Distribution-API-Version"]), ('Basic realm="sluice"', "registry/2.0"))
+        expect(registry.get("/"), 200)
         registry.login("ci", secret).push("shop/a", "1")
         self.logged(route=":registry", principal="User:ci", method="PUT", path="/v2/shop/a/manifests/1", status=201)
 
