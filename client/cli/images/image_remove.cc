@@ -3,11 +3,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "client/cli/base/figures.h"
 #include "client/cli/base/moment.h"
-#include "client/cli/base/output.h"
 #include "client/cli/config/config.h"
-#include "client/cli/images/images.h"
+#include "client/cli/images/removal_report.h"
 
 namespace sluice::cli {
 namespace {
@@ -19,54 +17,16 @@ struct RemovalFlags {
   std::string name, output = "table";
   std::optional<std::int64_t> keep;
   std::optional<std::string> older_than;
-  bool yes = false, dry_run = false, even_running = false;
+  bool yes = false, dry_run = false, even_running = false, untagged = false;
 };
 
 /// The part in which the two verbs differ.
 struct RemovalRequest {
   std::string repository;
   std::function<Result<Removal>(const Repository&, const RunningTags&)> plan;
+
+  bool is_pattern() const { return repository.ends_with('>'); }
 };
-
-std::string removal_table(const Session& session, const Repository& repository, const Removal& plan) {
-  std::vector<std::vector<std::string>> rows;
-  const auto add = [&](const std::string& digest, const std::vector<std::string>& tags, std::string_view action) {
-    const images::ManifestRow& row = repository.manifests.at(digest).row;
-    std::string names;
-    for (const std::string& tag : tags) names += (names.empty() ? "" : ",") + tag;
-    rows.push_back({text_or_dash(names), short_digest(digest), size_text(row.image_bytes),
-                    time_ago_text(row.pushed.at_ms), visible(action)});
-  };
-  for (const std::string& digest : plan.manifests) {
-    const Repository::Entry& manifest = repository.manifests.at(digest);
-    add(digest, manifest.tags,
-        !manifest.parents.empty() ? "remove (part of an index)"
-        : manifest.is_referrer    ? "remove (referrer)"
-                                  : "remove");
-  }
-  const bool only_untags = plan.manifests.empty() && !plan.tags.empty();
-  for (const auto& [digest, reason] : plan.spared)
-    add(digest, only_untags ? plan.tags : repository.manifests.at(digest).tags,
-        (only_untags ? "remove only the tag: " : "keep: ") + reason);
-  if (rows.empty()) return "";
-  return table({{"TAG"}, {"DIGEST"}, {"SIZE", true}, {"PUSHED"}, {"PLAN"}}, std::move(rows),
-               session.terminal.colour_out);
-}
-
-std::string removal_json(const Removal& plan, bool removed) {
-  auto spared = ordered_json::array();
-  for (const auto& [digest, reason] : plan.spared) spared.push_back({{"digest", digest}, {"reason", reason}});
-  return config_json({{"repository", plan.repository},
-                      {"removed", removed},
-                      {"tags", plan.tags},
-                      {"manifests", plan.manifests},
-                      {"spared", spared}});
-}
-
-std::string removal_sum(const Removal& plan) {
-  return fmt::format("{} and {} of {}", count_of(plan.tags.size(), "tag"), count_of(plan.manifests.size(), "manifest"),
-                     plan.repository);
-}
 
 Result<RunningTags> tags_to_spare(const Client& client, const RemovalFlags& given, std::string_view repository) {
   RunningTags tags;
@@ -101,36 +61,77 @@ void warn_of_untagged_versions(const Session& session, const Repository& reposit
 int complain_of_removal(const Session& session, const Error& error) {
   if (error.code != ErrorCode::in_use) return complain_of_images(session, "cannot remove images", error);
   return session.complain("the image stays, because " + visible(error.message),
-                          "remove an index before its parts; --even-running removes an image that runs");
+                          error.message.starts_with("the index ")
+                              ? "remove that index, which takes its parts along"
+                              : "stop those instances first, or say --even-running");
+}
+
+Result<std::vector<std::string>> chosen_repositories(const images::Store& store, const RemovalRequest& request) {
+  if (!request.is_pattern()) return std::vector{request.repository};
+  auto names = load_repository_names(store);
+  if (!names) return names;
+  const std::string prefix = request.repository.substr(0, request.repository.size() - 1);
+  std::erase_if(*names, [&](const std::string& name) { return !name.starts_with(prefix); });
+  if (names->empty()) return Error{ErrorCode::not_found, fmt::format("no repository matches '{}'", request.repository)};
+  return names;
+}
+
+struct RemovalPlans {
+  std::vector<Removal> each;
+  std::string text;
+  bool has_writes = false, frees_space = false;
+};
+
+Result<RemovalPlans> plan_removals(const Session& session, const Client& client, const images::Store& store,
+                                   const RemovalFlags& given, const RemovalRequest& request) {
+  const auto names = chosen_repositories(store, request);
+  if (!names) return names.error();
+  RemovalPlans plans;
+  for (const std::string& name : *names) {
+    const auto repository = load_repository(store, name);
+    const auto running = repository ? tags_to_spare(client, given, name) : repository.error();
+    auto plan = running ? request.plan(*repository, *running) : running.error();
+    if (!plan && request.is_pattern() && plan.error().code == ErrorCode::not_found) continue;
+    if (!plan) return plan.error();
+    if (!plan->manifests.empty()) warn_of_untagged_versions(session, *repository, *running);
+    const std::string shown = removal_table(session, *repository, *plan);
+    plans.text += request.is_pattern() && !shown.empty() ? fmt::format("{}\n{}\n", visible(name), shown) : shown;
+    plans.has_writes = plans.has_writes || !plan->writes.empty();
+    plans.frees_space = plans.frees_space || !plan->manifests.empty();
+    plans.each.push_back(std::move(*plan));
+  }
+  return plans;
 }
 
 int run_removal(Session& session, const RemovalFlags& given, const RemovalRequest& request) {
   const auto client = session.connect();
   if (!client) return kFailed;
   const images::Store store(image_bucket(*client));
-  const auto repository = load_repository(store, request.repository);
-  const auto running = repository ? tags_to_spare(*client, given, request.repository) : repository.error();
-  const auto plan = running ? request.plan(*repository, *running) : running.error();
-  if (!plan) return complain_of_removal(session, plan.error());
-  const bool as_json = given.output == "json", acts = !given.dry_run && !plan->writes.empty();
-  const std::string shown = removal_table(session, *repository, *plan);
-  if (!as_json && session.print(shown) != kDone) return kFailed;
-  if (!plan->manifests.empty()) warn_of_untagged_versions(session, *repository, *running);
-  if (acts) {
-    if (as_json && !given.yes) say(shown);
-    if (!session.may_destroy(given.yes, fmt::format("Remove {}?", removal_sum(*plan)))) return kFailed;
-    if (const auto gone = carry_out_removal(*client, store, given, *plan); !gone)
-      return complain_of_removal(session, gone.error());
+  const auto plans = plan_removals(session, *client, store, given, request);
+  if (!plans) return complain_of_removal(session, plans.error());
+  const bool as_json = given.output == "json", acts = !given.dry_run && plans->has_writes;
+  const std::string sum = removal_sum(plans->each) + " of " + visible(request.repository);
+  if (!as_json && session.print(plans->text) != kDone) return kFailed;
+  if (acts && as_json && !given.yes) say(plans->text);
+  if (acts && !session.may_destroy(given.yes, fmt::format("Remove {}?", sum))) return kFailed;
+  auto json = ordered_json::array();
+  for (const Removal& plan : plans->each) {
+    const auto gone = acts && !plan.writes.empty() ? carry_out_removal(*client, store, given, plan) : Result<void>();
+    if (!gone) return complain_of_removal(session, gone.error());
+    json.push_back(removal_json(plan, acts));
   }
-  if (as_json) return session.print(removal_json(*plan, acts));
-  session.note(plan->writes.empty() ? "there is nothing to remove"
-                                    : removal_sum(*plan) + (acts ? " are removed" : " would be removed"));
-  if (acts && !plan->manifests.empty())
+  if (as_json) return session.print(config_json(request.is_pattern() ? json : json.front()));
+  session.note(plans->has_writes ? sum + (acts ? " are removed" : " would be removed") : "there is nothing to remove");
+  if (acts && plans->frees_space)
     session.note("the gateways free the space in about a day, and `sluice image collect --now` at once");
   return kDone;
 }
 
 int remove_image(Session& session, const RemovalFlags& given) {
+  if (images::check_repository(given.name))
+    return session.misused(
+        "the tag or the digest is missing",
+        fmt::format("write {0}:TAG; `sluice image prune {0} --keep 0` removes all its images", given.name));
   const auto name = typed_image(session, given.name);
   if (!name) return kUsage;
   const auto plan_one = [&](const Repository& repository, const RunningTags& running) -> Result<Removal> {
@@ -144,8 +145,10 @@ int remove_image(Session& session, const RemovalFlags& given) {
 }
 
 int prune_images(Session& session, const RemovalFlags& given) {
-  images::PruneRules rules{.keep = static_cast<std::size_t>(given.keep.value_or(0)), .now_ms = wall_ms()};
-  if (!names_repository(session, given.name) || !is_no_negative(session, "--keep", given.keep) ||
+  images::PruneRules rules{
+      .keep = static_cast<std::size_t>(given.keep.value_or(0)), .now_ms = wall_ms(), .only_untagged = given.untagged};
+  if ((!given.name.ends_with('>') && !names_repository(session, given.name)) ||
+      !is_no_negative(session, "--keep", given.keep) ||
       !read_duration(session, "--older-than", given.older_than, rules.older_than))
     return kUsage;
   if (!given.keep && !given.older_than)
@@ -190,17 +193,21 @@ Command image_remove_verb(Session& session) {
 
 Command image_prune_verb(Session& session) {
   auto given = std::make_shared<RemovalFlags>();
-  return {.name = "prune",
-          .summary = "remove the old images of a repository",
-          .details = {kRemovalRules, "With both --keep and --older-than, an image stays if either of them keeps it."},
-          .arguments = {{"REPO", "the repository", &given->name, true, Completes::repositories}},
-          .flags = removal_flags(*given,
-                                 {{"--keep", "N", "the newest N images stay, and the newest N with tags", &given->keep},
-                                  {"--older-than", "TIME", "younger images stay", &given->older_than}}),
-          .examples = {{"sluice image prune shop/orders --keep 20 --older-than 30d", "asks first"},
-                       {"sluice image prune shop/legacy --keep 0 --yes", "a whole repository"}},
-          .foreign = {{"--force", kInsteadOfForce}, {"-f", kInsteadOfForce}, {"--all", "--keep 0 chooses all images"}},
-          .run = [given, &session] { return prune_images(session, *given); }};
+  return {
+      .name = "prune",
+      .summary = "remove the old images of a repository",
+      .details = {kRemovalRules, "With both --keep and --older-than, an image stays if either of them keeps it."},
+      .arguments = {{"REPO", "the repository; 'shop/>' means all that begin with shop/, and '>' all", &given->name,
+                     true, Completes::repositories}},
+      .flags = removal_flags(
+          *given, {{"--keep", "N", "the newest N images stay, and the newest N with tags", &given->keep},
+                   {"--older-than", "TIME", "younger images stay", &given->older_than},
+                   {"--untagged", "", "images with a tag stay, and do not count for --keep", &given->untagged}}),
+      .examples = {{"sluice image prune shop/orders --keep 20 --older-than 30d", "asks first"},
+                   {"sluice image prune '>' --untagged --older-than 7d", "the earlier images of tags such as latest"},
+                   {"sluice image prune shop/legacy --keep 0 --yes", "a whole repository"}},
+      .foreign = {{"--force", kInsteadOfForce}, {"-f", kInsteadOfForce}, {"--all", "--keep 0 chooses all images"}},
+      .run = [given, &session] { return prune_images(session, *given); }};
 }
 
 }  // namespace sluice::cli

@@ -3,12 +3,14 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "client/cli/base/figures.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/base/output.h"
 #include "client/cli/config/config.h"
 #include "client/cli/images/images.h"
+#include "protocol/base/object_row.h"
 
 namespace sluice::cli {
 namespace {
@@ -71,7 +73,22 @@ ordered_json image_json(const Repository& repository, const ListedImage& image, 
           {"subject", text(row.subject)}};
 }
 
-int list_repositories(const Session& session, const images::Store& store, bool as_json) {
+/// Each manifest and blob counts once.
+std::uint64_t repository_bytes(const Bucket& bucket, const Repository& repository) {
+  std::uint64_t bytes = 0;
+  std::set<std::string_view> blobs;
+  for (const auto& [digest, manifest] : repository.manifests) {
+    bytes += manifest.row.size_bytes;
+    blobs.insert(manifest.row.blobs.begin(), manifest.row.blobs.end());
+  }
+  for (const std::string_view digest : blobs)
+    for (const KeyValueEntry& entry : bucket.rows({.prefix = object_key(digest), .limit = 1}))
+      bytes += decode_object_row(entry.value).value_or(ObjectRow()).size();
+  return bytes;
+}
+
+int list_repositories(const Session& session, const Bucket& bucket, bool as_json) {
+  const images::Store store(bucket);
   const auto names = load_repository_names(store);
   if (!names && names.error().code != ErrorCode::unknown_topic)
     return complain_of_images(session, "cannot list the repositories", names.error());
@@ -84,13 +101,16 @@ int list_repositories(const Session& session, const images::Store& store, bool a
     if (!repository || repository->manifests.empty()) continue;
     const std::int64_t pushed_ms = listed_images(*repository, true).front().pushed.at_ms;
     const std::size_t tags = repository->tags.size(), manifests = repository->manifests.size();
-    json.push_back({{"repository", name}, {"tags", tags}, {"manifests", manifests}, {"pushed_ms", pushed_ms}});
-    rows.push_back({visible(name), count_text(tags), count_text(manifests), time_ago_text(pushed_ms)});
+    const std::uint64_t bytes = repository_bytes(bucket, *repository);
+    json.push_back(
+        {{"repository", name}, {"tags", tags}, {"manifests", manifests}, {"size", bytes}, {"pushed_ms", pushed_ms}});
+    rows.push_back(
+        {visible(name), count_text(tags), count_text(manifests), size_text(bytes), time_ago_text(pushed_ms)});
   }
   if (as_json) return session.print(config_json(json));
   if (!rows.empty())
-    return session.print(table({{"REPOSITORY"}, {"TAGS", true}, {"MANIFESTS", true}, {"PUSHED"}}, std::move(rows),
-                               session.terminal.colour_out));
+    return session.print(table({{"REPOSITORY"}, {"TAGS", true}, {"MANIFESTS", true}, {"SIZE", true}, {"PUSHED"}},
+                               std::move(rows), session.terminal.colour_out));
   session.note("there are no images; push one to the address of `sluice-gateway --registry`");
   return kDone;
 }
@@ -114,9 +134,9 @@ int list_images(Session& session, const ImageShowFlags& given) {
   if (given.repository && !names_repository(session, *given.repository)) return kUsage;
   const auto client = session.connect();
   if (!client) return kFailed;
-  const images::Store store(image_bucket(*client));
-  if (!given.repository) return list_repositories(session, store, given.output == "json");
-  const auto repository = load_repository(store, *given.repository);
+  const Bucket bucket = image_bucket(*client);
+  if (!given.repository) return list_repositories(session, bucket, given.output == "json");
+  const auto repository = load_repository(images::Store(bucket), *given.repository);
   if (!repository) return complain_of_images(session, "cannot list the images", repository.error());
   if (!repository->damaged.empty())
     session.note(fmt::format("warning: the list lacks {}, such as {}",
@@ -192,7 +212,8 @@ Command image_describe_verb(Session& session) {
   auto given = std::make_shared<ImageShowFlags>();
   return {.name = "describe",
           .summary = "show an image's digest, tags, parts and referrers",
-          .details = {"`sluice object get oci/DIGEST` prints the manifest or the blob itself."},
+          .details = {"`sluice object get oci/DIGEST` prints the manifest or the blob itself. An index names the "
+                      "platforms of its children there."},
           .arguments = {image_argument(given->image)},
           .flags = {output_flag(given->output)},
           .examples = {{"sluice image describe shop/orders:1.5.0", "the whole digest, and who has pushed it"}},

@@ -75,6 +75,14 @@ class Images(ImageVerbs, RegistryTest):
         self.refused("object", "get", "oci/" + digest_of(b"1"), status=MISSING)
         self.assertEqual([self.front.pull(ORDERS, tag)[1] for tag in self.tags()], [b"3", b"4", b"3", b"2"])
 
+    def test_prune_of_untagged_images_in_several_repositories(self):
+        for repository in (ORDERS, "shop/mail", "shopping"):
+            _, old, _ = (self.front.push(repository, tag, layer) for tag, layer in (("1", b"a"), ("latest", b"b"), ("latest", b"c")))
+        plans = self.local("image prune 'shop/>' --untagged --keep 0 --yes -o json").json()
+        self.assertEqual([(plan["repository"], plan["manifests"]) for plan in plans], [(name, [digest_of(old)]) for name in ("shop/mail", ORDERS)])
+        self.assertEqual([one["size"] for one in self.local("image list -o json").json()], [count * (len(old) + 1) + 2 for count in (2, 2, 3)])
+        self.refused("image", "prune", "shop.>", "--keep", "0", status=MISSING, says=["no repository matches"])
+
     def test_remove_takes_one_tag_and_refuses_a_running_image(self):
         expect(self.front.put_manifest(ORDERS, "latest", *self.push("1")), 201)
         self.runs("1")
