@@ -24,6 +24,10 @@ Command key_verb(std::string name, std::string summary, KeyOptions& given);
 /// Connects, loads the keys that begin with `given.key`, and returns the status of `use`.
 int with_view(Session& session, const KeyOptions& given, bool create, const std::function<int(const KeyValue&)>& use);
 
+/// Prints the keys with the prefix, and then their changes, until Ctrl-C. Returns the exit status.
+int print_view_changes(const Session& session, const KeyValue& view, const std::string& prefix,
+                       const std::function<std::string(const KeyValueChange&)>& line_of);
+
 Command key_get_verb(Session& session);
 Command key_list_verb(Session& session);
 Command key_watch_verb(Session& session);

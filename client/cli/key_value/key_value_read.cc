@@ -56,28 +56,10 @@ std::string key_change_line(const KeyValueChange& change, bool json) {
   return visible(change.key) + (change.after ? "=" + visible(change.after->value) : " is deleted") + "\n";
 }
 
-/// The library's thread writes the lines. So a slow reader of the output slows the view down, and no lines pile up.
 int print_key_changes(const Session& session, const KeyOptions& given, const KeyValue& view) {
-  const Interrupt interrupt;
-  struct Lines {
-    std::mutex mutex;
-    Output output;
-  };
-  const auto lines = std::make_shared<Lines>();
-  view.watch(given.key, [lines, json = given.output == "json"](const KeyValueChange& change) {
-    const std::lock_guard lock(lines->mutex);
-    lines->output.write(key_change_line(change, json));
-    lines->output.flush();
+  return print_view_changes(session, view, given.key, [json = given.output == "json"](const KeyValueChange& change) {
+    return key_change_line(change, json);
   });
-  while (interrupt.sleep(std::chrono::milliseconds(100))) {
-    if (const auto why = view.failure()) return session.complain("cannot follow the keys", *why);
-    const std::lock_guard lock(lines->mutex);
-    lines->output.look();
-    if (lines->output.failure() != 0)
-      return session.complain("cannot write to standard output", "look at where it goes");
-    if (lines->output.closed()) break;
-  }
-  return kDone;
 }
 
 std::function<int()> run_on_view(Session& session, std::shared_ptr<const KeyOptions> given,
@@ -92,6 +74,31 @@ Argument key_prefix_argument(KeyOptions& given) {
 }
 
 }  // namespace
+
+/// The library's thread writes the lines. So a slow reader of the output slows the view down, and no lines pile up.
+int print_view_changes(const Session& session, const KeyValue& view, const std::string& prefix,
+                       const std::function<std::string(const KeyValueChange&)>& line_of) {
+  const Interrupt interrupt;
+  struct Lines {
+    std::mutex mutex;
+    Output output;
+  };
+  const auto lines = std::make_shared<Lines>();
+  view.watch(prefix, [lines, line_of](const KeyValueChange& change) {
+    const std::lock_guard lock(lines->mutex);
+    lines->output.write(line_of(change));
+    lines->output.flush();
+  });
+  while (interrupt.sleep(std::chrono::milliseconds(100))) {
+    if (const auto why = view.failure()) return session.complain("cannot follow the keys", *why);
+    const std::lock_guard lock(lines->mutex);
+    lines->output.look();
+    if (lines->output.failure() != 0)
+      return session.complain("cannot write to standard output", "look at where it goes");
+    if (lines->output.closed()) break;
+  }
+  return kDone;
+}
 
 Command key_get_verb(Session& session) {
   auto given = std::make_shared<KeyOptions>();

@@ -1,6 +1,7 @@
 // `sluice bucket create`, `set` and `delete`.
 #include <fmt/core.h>
 
+#include "client/cli/apply/hand_changes.h"
 #include "client/cli/objects/bucket_facts.h"
 #include "client/cli/objects/objects.h"
 
@@ -16,7 +17,9 @@ struct BucketFlags {
 std::optional<BucketLimits> typed_limits(const Session& session, const BucketFlags& given) {
   if (!names_bucket(session, given.name)) return std::nullopt;
   const auto refuse = [&](std::string_view flag, const Error& error) {
-    session.misused(fmt::format("{}: {}", flag, error.message), "for example --max-size 50GiB, --ttl 7d or --ttl none");
+    session.misused(fmt::format("{}: {}", flag, error.message),
+                    given.name == kImageBucket ? "for example --max-size 200GiB"
+                                               : "for example --max-size 50GiB, --ttl 7d or --ttl none");
     return std::nullopt;
   };
   BucketLimits limits;
@@ -59,6 +62,7 @@ int set_bucket(Session& session, const BucketFlags& given) {
   if (const auto changed = client->buckets().set(given.name, *limits, given.dry_run).get(); !changed)
     return complain_of_bucket(session, "cannot change the bucket", given.name, changed.error());
   if (session.terminal.err) session.note(fmt::format("'{}' {} changed", given.name, given.dry_run ? "could be" : "is"));
+  warn_if_applied(session, client->admin(), {"Bucket:" + given.name});
   if (limits->ttl) session.note("the ttl applies to new objects; stored objects keep their ends");
   if (!limits->max_bytes) return kDone;
   for (const BucketInfo& bucket : client->buckets().list().get().value_or(std::vector<BucketInfo>()))

@@ -7,6 +7,7 @@
 #include "client/cli/config/config.h"
 #include "client/cli/objects/bucket_facts.h"
 #include "client/cli/objects/objects.h"
+#include "protocol/base/object_row.h"
 
 namespace sluice::cli {
 namespace {
@@ -39,7 +40,7 @@ int list_buckets(Session& session, const BucketShowFlags& given) {
     return session.print(config_json(all));
   }
   if (buckets->empty()) {
-    session.note("there are no buckets that you may see; `sluice bucket create NAME` makes one");
+    session.note("there are no buckets whose data you may describe; `sluice bucket create NAME` makes one");
     return kDone;
   }
   std::vector<std::vector<std::string>> rows;
@@ -68,13 +69,42 @@ std::string bucket_usage_text(const BucketUsage& usage) {
        {"index", fmt::format("{} of {}", size_text(usage.index_bytes), size_text(BucketOptions().max_index_bytes))}});
 }
 
+/// The one that has been idle longest comes first.
+std::multimap<std::int64_t, ObjectRow> unfinished_uploads(const Bucket& bucket) {
+  std::multimap<std::int64_t, ObjectRow> uploads;
+  for (const auto& entry : bucket.rows({.prefix = std::string(kUploadRows)}))
+    if (const auto row = decode_object_row(entry.value)) uploads.emplace(row->time_ms, *row);
+  return uploads;
+}
+
+int print_bucket(const Session& session, const Bucket& bucket, const BucketUsage& usage) {
+  std::vector<std::vector<std::string>> rows;
+  for (const auto& [time_ms, row] : unfinished_uploads(bucket))
+    rows.push_back({row.upload, size_text(row.size()), time_ago_text(time_ms), visible(row.note)});
+  const int status = session.print(bucket_usage_text(usage) +
+                                   (rows.empty() ? ""
+                                                 : "\n" + table({{"UPLOAD"}, {"SAVED", true}, {"ACTIVE"}, {"NOTE"}},
+                                                                rows, session.terminal.colour_out)));
+  if (!rows.empty())
+    session.note("an upload can hold 32 MiB more than it has saved; `collect --now --idle 15m` ends the idle ones");
+  if (usage.bucket.name == kImageBucket)
+    session.note("the blobs of removed images count as objects for a day, or until `sluice image collect --now`");
+  return status;
+}
+
 int describe_bucket(Session& session, const BucketShowFlags& given) {
   if (!names_bucket(session, given.name)) return kUsage;
   const auto client = session.connect();
   if (!client) return kFailed;
-  const auto usage = client->objects(given.name).usage().get();
+  const Bucket bucket = client->objects(given.name);
+  const auto usage = bucket.usage().get();
+  if (!usage && usage.error().code == ErrorCode::unauthorized)
+    session.note("`sluice bucket list` shows the size and the limits, and needs only --monitor");
   if (!usage) return complain_of_bucket(session, "cannot describe the bucket", given.name, usage.error());
-  if (given.output != "json") return session.print(bucket_usage_text(*usage));
+  if (given.output != "json") return print_bucket(session, bucket, *usage);
+  auto unfinished = ordered_json::array();
+  for (const auto& [time_ms, row] : unfinished_uploads(bucket))
+    unfinished.push_back({{"id", row.upload}, {"size", row.size()}, {"active_ms", time_ms}, {"note", row.note}});
   ordered_json json = bucket_json(usage->bucket);
   json.update({{"objects", usage->objects},
                {"object_bytes", usage->object_bytes},
@@ -82,7 +112,8 @@ int describe_bucket(Session& session, const BucketShowFlags& given) {
                {"upload_bytes", usage->upload_bytes},
                {"garbage_bytes", usage->garbage_bytes},
                {"trash_bytes", usage->trash_bytes},
-               {"index_bytes", usage->index_bytes}});
+               {"index_bytes", usage->index_bytes},
+               {"unfinished", unfinished}});
   return session.print(config_json(json));
 }
 

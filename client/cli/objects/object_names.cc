@@ -8,10 +8,11 @@
 #include "client/cli/base/output.h"
 #include "client/cli/config/config.h"
 #include "client/cli/objects/objects.h"
-#include "client/cli/topics/topic_facts.h"
 
 namespace sluice::cli {
 namespace {
+
+constexpr char kRemoveByPrefix[] = "sluice object list scans/2025/ -o name | xargs -rd '\\n' sluice object remove";
 
 struct ObjectNameFlags {
   std::string object, output = "table";
@@ -34,9 +35,8 @@ std::string objects_table(const Session& session, const std::vector<ObjectInfo>&
   std::vector<std::vector<std::string>> rows;
   for (const ObjectInfo& object : objects)
     rows.push_back({visible(object.name), size_text(object.size), std::to_string(object.revision),
-                    time_ago_text(object.stored_ms),
-                    object.expires_ms == 0 ? "-" : age_text(object.expires_ms - wall_ms())});
-  return table({{"NAME"}, {"SIZE", true}, {"REVISION", true}, {"STORED"}, {"ENDS IN"}}, std::move(rows),
+                    time_ago_text(object.stored_ms), object.expires_ms == 0 ? "-" : moment_text(object.expires_ms)});
+  return table({{"NAME"}, {"SIZE", true}, {"REVISION", true}, {"STORED"}, {"ENDS"}}, std::move(rows),
                session.terminal.colour_out);
 }
 
@@ -86,6 +86,8 @@ int remove_from_bucket(const Session& session, const Bucket& bucket, const std::
     if (gone || (given.if_exists && gone.error().code == ErrorCode::not_found)) continue;
     status = complain_of_bucket(session, "cannot remove " + path.text(), path.bucket, gone.error());
     if (status != kNoSuchObject) break;
+    if (path.name.find_first_of("*>") != std::string::npos || path.name.ends_with('/'))
+      session.note(fmt::format("a name is no pattern; this removes by a prefix: {}", kRemoveByPrefix));
   }
   return status;
 }
@@ -146,19 +148,19 @@ Command object_describe_verb(Session& session) {
 
 Command object_remove_verb(Session& session) {
   auto given = std::make_shared<ObjectNameFlags>();
-  const std::string by_prefix = "sluice object list scans/2025/ -o name | xargs -rd '\\n' sluice object remove";
-  return {.name = "remove",
-          .summary = "remove objects",
-          .details = {"The names go at once, and nothing brings them back. The bytes stay for an hour or more, so that "
-                      "downloads can end. `sluice object collect BUCKET --now` frees them earlier."},
-          .arguments = {object_argument(", one or more", &given->objects)},
-          .flags = {object_revision_flag(given->revision),
-                    known_as("--force,-f", {"--if-exists", "", "a missing object is no error", &given->if_exists})},
-          .examples = {{"sluice object remove scans/17.pdf", "it does not ask"}, {by_prefix, "all with a prefix"}},
-          .foreign = {{"--recursive", by_prefix}, {"-r", by_prefix}},
-          .aliases = {{"--yes", ""}},
-          .also = {"rm", "delete", "del"},
-          .run = [given, &session] { return remove_objects(session, *given); }};
+  return {
+      .name = "remove",
+      .summary = "remove objects",
+      .details = {"The names go at once, and nothing brings them back. The bytes stay for an hour or more, so that "
+                  "downloads can end. `sluice object collect BUCKET --now` frees them earlier."},
+      .arguments = {object_argument(", one or more", &given->objects)},
+      .flags = {object_revision_flag(given->revision),
+                known_as("--force,-f", {"--if-exists", "", "a missing object is no error", &given->if_exists})},
+      .examples = {{"sluice object remove scans/17.pdf", "it does not ask"}, {kRemoveByPrefix, "all with a prefix"}},
+      .foreign = {{"--recursive", kRemoveByPrefix}, {"-r", kRemoveByPrefix}},
+      .aliases = {{"--yes", ""}},
+      .also = {"rm", "delete", "del"},
+      .run = [given, &session] { return remove_objects(session, *given); }};
 }
 
 }  // namespace sluice::cli

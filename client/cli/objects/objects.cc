@@ -31,6 +31,8 @@ std::string bucket_advice(ErrorCode code, std::string_view bucket) {
                          bucket);
     case ErrorCode::too_large: return "split the file into objects of up to 64 GiB";
     case ErrorCode::corrupt: return "store the object again, or restore the bucket from a backup";
+    case ErrorCode::timed_out:
+      return "`sluice status` shows a missing node or a damaged partition; otherwise try a longer --timeout";
     default: return "";
   }
 }
@@ -141,9 +143,9 @@ Command object_verbs(Session& session) {
       .examples = {{"sluice object put scans/17.pdf scan.pdf --create", "store a file, and make the bucket"},
                    {"sluice object get scans/17.pdf copy.pdf", "fetch it"}},
       .commands = {object_put_verb(session), object_get_verb(session), object_list_verb(session),
-                   object_describe_verb(session), object_remove_verb(session), object_collect_verb(session)},
-      .foreign = {{"cp", "`sluice object put BUCKET/NAME FILE` stores a file, and `get` fetches one"},
-                  {"watch", "`sluice kv watch objects.BUCKET.index object/` prints each change"}},
+                   object_describe_verb(session), object_watch_verb(session), object_remove_verb(session),
+                   object_collect_verb(session)},
+      .foreign = {{"cp", "`sluice object put BUCKET/NAME FILE` stores a file, and `get` fetches one"}},
       .aliases = {{"add", "bucket create"}, {"mb", "bucket create"}, {"rb", "bucket delete"}},
       .also = {"objects", "obj"}};
 }

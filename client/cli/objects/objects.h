@@ -48,6 +48,7 @@ Command object_put_verb(Session& session);
 Command object_get_verb(Session& session);
 Command object_list_verb(Session& session);
 Command object_describe_verb(Session& session);
+Command object_watch_verb(Session& session);
 Command object_remove_verb(Session& session);
 Command object_collect_verb(Session& session);
 Command bucket_list_verb(Session& session);

@@ -11,7 +11,7 @@ class Buckets(ApplyTest):
         self.apply(SCANS, says=["+ bucket/scans", "max-size: 50GiB"])
         self.sluice("object put scans/x -", given=b"x" * (2 << 20))
         self.diff(SCANS.replace("7d", "168h").replace("50GiB", str(50 << 30)), status=0)
-        self.sluice("bucket set scans --max-size 60GiB")
+        self.assertIn("the owner 'shop'", self.ok("bucket", "set", "scans", "--max-size", "60GiB").err)
         self.apply(SCANS, says=["60GiB -> 50GiB", "last changed by"])
         for risky in (SCANS.replace("7d", "1d"), SCANS.replace("50GiB", "1MiB")):
             self.is_refused(risky, says=["--allow scans"])

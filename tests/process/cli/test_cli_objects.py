@@ -1,6 +1,7 @@
 """`sluice bucket` and `sluice object` against real brokers."""
 import contextlib
 import hashlib
+import json
 import os
 import random
 import signal
@@ -140,12 +141,21 @@ class Names(ObjectsTest):
         self.refused("object", "put", "b/x", "-", "--digest", "0" * 64, given=b"3", says=["nothing was stored"])
         self.assertEqual((self.get("b/x"), self.usage()["uploads"]), (b"2", 0))
 
+    def test_a_watch_shows_the_objects_and_then_their_changes(self):
+        stored = self.put("b/x1", b"1")
+        text, lines = (self.start("object", "watch", "b/x", "-o", form).stdout for form in ("table", "json"))
+        self.assertEqual((text.readline(), json.loads(lines.readline())), (b"stored  b/x1\n", stored | {"removed": False}))
+        self.put("b/y", b"2")
+        self.ok("object", "remove", "b/x1")
+        self.assertEqual((text.readline(), json.loads(lines.readline())["removed"]), (b"removed b/x1\n", True))
+
     def test_missing_objects(self):
         self.put("b/x", b"1")
         self.refused("object", "remove", "b/a", "b/x", status=MISSING, says=["b/a"])
         for verb in ("get", "describe", "remove"):
             self.refused("object", verb, "b/x", status=MISSING, says=["object list b"])
         self.ok("object", "remove", "b/x", "--if-exists")
+        self.refused("object", "remove", "b/*", status=MISSING, says=["xargs"])
 
     def test_mistakes_create_nothing(self):
         for words, status, says in (
@@ -216,6 +226,7 @@ class Space(ObjectsTest):
         self.put("b/older", b"1")
         killed = self.half_a_put("b/killed")
         killed.kill()
+        self.assertIn(self.usage()["unfinished"][0]["id"], self.ok("bucket", "describe", "b").lines()[-1])
         self.ok("bucket", "set", "b", "--ttl", "1ms")
         self.put("b/brief", b"2")
         wait_until(lambda: self.names() == ["b/older"], "the object has expired")
