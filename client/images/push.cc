@@ -30,6 +30,14 @@ class Push : public std::enable_shared_from_this<Push> {
   void write(Addition addition) {
     const auto self = shared_from_this();
     target_ = std::move(addition.target);
+    if (!addition.stores_object && (content_.upload || content_.manifest)) {
+      const KeyValueWrite& object = addition.writes.front();
+      if (!std::exchange(has_read_copy_, true)) return read_copy(*object.value);
+      if (object.value == unreadable_copy_) {
+        addition.stores_object = object.revision;
+        addition.writes.erase(addition.writes.begin());
+      }
+    }
     if (!addition.stores_object)
       return bucket_.write_rows(std::move(addition.writes)).then([self](Result<std::int64_t> written) {
         written ? self->end(self->target_) : self->write_failed(written.error());
@@ -41,6 +49,23 @@ class Push : public std::enable_shared_from_this<Push> {
                        .rows = std::move(addition.writes)};
     content_.upload->finish(target_.digest, std::move(options)).then([self](Result<ObjectInfo> stored) {
       stored ? self->done_(self->target_) : self->write_failed(stored.error());
+    });
+  }
+
+  /// The new bytes replace a stored copy that can't be read. The batches have checksums, so this needs no hash.
+  void read_copy(const std::string& row) {
+    unreadable_copy_ = row;
+    bucket_.read(target_.digest, {.catch_up = false, .check_digest = false})
+        .then([self = shared_from_this()](Result<ObjectReader> reader) {
+          reader ? self->read_on(*reader) : self->attempt();
+        });
+  }
+
+  void read_on(const ObjectReader& reader) {
+    reader.next().then([self = shared_from_this(), reader](Result<ObjectPiece> piece) {
+      if (piece && !piece->last) return self->read_on(reader);
+      if (piece) self->unreadable_copy_.clear();
+      self->attempt();
     });
   }
 
@@ -70,6 +95,8 @@ class Push : public std::enable_shared_from_this<Push> {
   const Done<StoredManifest> done_;
   StoredManifest target_;
   Attempts attempts_;
+  bool has_read_copy_ = false;
+  std::string unreadable_copy_;  ///< the value of its row
 };
 
 Done<StoredManifest> without_value(Done<void> done) {
