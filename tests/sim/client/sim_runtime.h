@@ -30,7 +30,7 @@ class SimRuntime final : public Runtime, sluice_detail::Driver {
     names_[name] = std::move(addresses);
   }
 
-  Clock& clock() override { return clock_; }
+  SimClock& clock() override { return clock_; }
   Random& random() override { return random_; }
   void post(UniqueFunction<void()> work) override;
   void defer(UniqueFunction<void()> work) override;

@@ -1,20 +1,16 @@
 // Runs gateways against simulated nodes on many seeds (tests/sim/seeds/seeds.h).
-#include <fmt/core.h>
 #include <gtest/gtest.h>
 
+#include "tests/sim/client/counted_simulation.h"
 #include "tests/sim/client/gateway/gateway_world.h"
-#include "tests/sim/seeds/seeds.h"
 
 namespace sluice::gateway::sim {
 namespace {
 
-class GatewaySimulation : public sluice::sim::SeededSimulation {
+class GatewaySimulation : public client::sim::CountedSimulation {
  protected:
-  using Counts = std::map<std::string, std::uint64_t>;
+  GatewaySimulation() : CountedSimulation("gateway_sim_test") {}
 
-  GatewaySimulation() : SeededSimulation("gateway_sim_test") {}
-
-  /// A simulation in which nothing happens proves nothing. So each event has a least count for 100 seeds.
   void run_with(std::size_t nodes, Counts least) {
     least.insert({{"publishes with 200", 3'000},
                   {"events", 5'000},
@@ -37,15 +33,7 @@ class GatewaySimulation : public sluice::sim::SeededSimulation {
                   {"stopped gateways", 20},
                   {"cut-off gateways", 50},
                   {"killed receivers", 20}});
-    Counts sums;
-    const std::uint64_t seeds = run_every_seed([nodes](std::uint64_t seed) { return GatewayWorld(seed, nodes); },
-                                               [&](const GatewayWorld& world) {
-                                                 for (const auto& [event, count] : world.counts()) sums[event] += count;
-                                               });
-    for (const auto& [event, count] : sums) fmt::print("{} {}; ", count, event);
-    fmt::print("{} seeds\n", seeds);
-    for (const auto& [event, count] : least)
-      EXPECT_TRUE(seeds < 100 || sums[event] * 100 >= count * seeds) << "too few " << event;
+    run_and_count([nodes](std::uint64_t seed) { return GatewayWorld(seed, nodes); }, least);
   }
 };
 

@@ -1,7 +1,5 @@
 #include "tests/sim/client/gateway/gateway_world.h"
 
-#include <fmt/core.h>
-
 #include "client/gateway/definitions/usage.h"
 
 namespace sluice::gateway::sim {
@@ -20,12 +18,7 @@ SiteOptions site_of(std::uint64_t seed, std::size_t nodes) {
 
 GatewayWorld::GatewayWorld(std::uint64_t seed, std::size_t nodes) : seed_(seed), site_(site_of(seed, nodes)) {}
 
-std::string GatewayWorld::summary() const {
-  std::string text =
-      fmt::format("seed {}: {} ms, hash {:016x}", seed_, site_.scheduler.now() / 1ms, site_.promises.hash());
-  for (const auto& [event, count] : site_.counts) text += fmt::format(", {} {}", count, event);
-  return text;
-}
+std::string GatewayWorld::summary() const { return site_.summary(seed_); }
 
 std::string GatewayWorld::run() {
   set_up();
