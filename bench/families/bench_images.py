@@ -1,6 +1,7 @@
 """The registry against docker-registry, and the cost of buckets for others. docs/reference/performance.md has the method."""
 # mypy: disallow-untyped-defs
 import argparse
+import contextlib
 import os
 import pathlib
 import re
@@ -30,7 +31,7 @@ Step = Callable[[Registry, Blob], None]
 def drop_from_page_cache(folder: pathlib.Path) -> None:
     for path in folder.rglob("*"):
         if path.is_file() and path.parent != folder:
-            with open(path, "rb") as file:
+            with contextlib.suppress(FileNotFoundError), open(path, "rb") as file:
                 os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
 
 
@@ -121,14 +122,16 @@ class Rows:
         registry = site.sluice(node)
         measure(Registry.push, registry, blob)
         node.restart()  # it empties the journal, whose reads are not those of compaction
+        assert node.process
+        pid = node.process.pid
         drop_from_page_cache(site.scratch)
 
         def counts() -> list[int]:
-            return list(map(int, re.findall(r"(?:rchar|read_bytes): (\d+)", pathlib.Path(f"/proc/{node.process.pid}/io").read_text())))
+            return list(map(int, re.findall(r"(?:rchar|read_bytes): (\d+)", pathlib.Path(f"/proc/{pid}/io").read_text())))
         before = counts()
         bench_nodes.command(node, "topic", "alter", "objects.oci.data", "--set", "max.compaction.lag.ms=1000")
         wait_until(lambda: bench_load.metric(node, "sluice_compaction_passes_total"), "a pass of compaction", bench_nodes.LIMIT_S, 0.5)
-        settle(Registry(registry.port, [node.process.pid]))
+        settle(Registry(registry.port, [pid]))
         read = max(now - then for now, then in zip(counts(), before))
         self.figure("read by a compaction that frees nothing", "% of the bucket", "", 2).add(None, 100 * read / blob.size)
 

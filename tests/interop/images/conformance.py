@@ -6,7 +6,7 @@ from pathlib import Path
 
 from images.programs import suite_program
 
-LIMIT_S = 600
+LIMIT_S = 280
 # The specification allows a registry to lack these. Their cases are skipped.
 LEFT_OUT = {"Blob delete", "Blob delete atomic", "Blob anonymous mount"}
 

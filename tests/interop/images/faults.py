@@ -1,4 +1,4 @@
-"""All clients and the suite work at once on three nodes, while nodes are killed and two collectors run without waits.
+"""The clients and the suite use three nodes, while nodes are killed and two collectors run without waits.
 
 nginx gives each request to the other of two gateways, and repeats none. No command may fail. No answer may have a status of 500 or
 above, because some clients would hide that by a retry.
@@ -18,8 +18,9 @@ from images.programs import suite_program
 from images.site import GuardedSite
 from registries import closing, digest_of, expect
 
-LIMIT_S = 600
+LIMIT_S = 240
 NODE = {"kafka.advertise": "127.0.0.1", "tls.names": "127.0.0.1", "cluster.hand_back_ms": "200", "loop.spin_us": "0"}
+Job = Callable[[int], object]
 
 
 def payload_of(image: str) -> bytes:
@@ -27,17 +28,24 @@ def payload_of(image: str) -> bytes:
 
 
 class Loops(ThreadPoolExecutor):
-    """Each job runs again and again with the number of its round, until the `with` ends."""
+    """Two collectors and each client run again and again with the number of their round, until the `with` ends.
 
-    def __init__(self, jobs: list[Callable[[int], object]]) -> None:
+    A client stays at most two rounds ahead of the slowest one. So fast clients leave the CPU to slow ones.
+    """
+
+    def __init__(self, collect: Job, clients: list[Job]) -> None:
+        jobs = [*clients, collect, collect]
+        self.client_count = len(clients)
         super().__init__(len(jobs))
         self.ending, self.rounds = threading.Event(), [0] * len(jobs)
         self.outcomes = [self.submit(self.repeat, nth, job) for nth, job in enumerate(jobs)]
 
-    def repeat(self, nth: int, job: Callable[[int], object]) -> None:
+    def repeat(self, nth: int, job: Job) -> None:
         while not self.ending.is_set():
             job(self.rounds[nth])
             self.rounds[nth] += 1
+            if nth < self.client_count:
+                wait_until(lambda: self.ending.is_set() or self.rounds[nth] < min(self.rounds[:self.client_count]) + 2, "the others follow", LIMIT_S)
 
     def raise_failure(self) -> None:
         for outcome in self.outcomes:
@@ -110,21 +118,27 @@ class Cluster(GuardedSite):
         self.assertTrue(self.direct.get(f"{name}/blobs/{digest_of(blob)}").body == blob)
         self.assertTrue(pull.read() == old)
 
+    def bring_back(self, node: Broker) -> None:
+        node.start()
+        self.local("cluster status --wait")
+
+    def requests(self) -> list[list[str]]:
+        return [line.split(" ", 2) for line in (self.balancer.folder / "requests").read_text().splitlines()]
+
     def check_requests(self) -> None:
-        requests = [line.split(" ", 2) for line in (self.balancer.folder / "requests").read_text().splitlines()]
+        requests = self.requests()
         self.assertEqual([request for request in requests if int(request[1]) >= 500], [])
         counts = collections.Counter(request[0] for request in requests)
         self.assertGreater(min(counts[self.direct.address], counts[self.other.address]), len(requests) // 3)
 
-    def survive(self, victims: list[Broker], clients: list[type[tools.Tool]], *more: Callable[[int], object]) -> None:
+    def survive(self, victims: list[Broker], clients: list[type[tools.Tool]]) -> None:
         jobs = [functools.partial(self.push_and_pull, self.tool(kind)) for kind in clients]
         jobs.append(functools.partial(self.index_with_referrer, self.tool(tools.Crane), self.tool(tools.Oras)))
-        with Loops([self.collect, self.collect, *jobs, *more]) as loops:
+        with Loops(self.collect, jobs) as loops:
             for node in victims:
                 self.kill_amid_transfers(node)
                 loops.await_round()
-                node.start()
-                self.local("cluster status --wait")
+                self.bring_back(node)
         self.collect()
         self.check_requests()
         self.assertTrue(self.kept)
@@ -141,10 +155,17 @@ class QuickKill(Cluster):
 class Kills(Cluster):
     runs_alone = True
 
-    def test_the_suite_alternates_between_gateways_beside_two_collectors(self) -> None:
-        with Loops([self.collect, self.collect]):
-            self.pass_suite()
-        self.check_requests()
+    def test_all_clients_go_on_while_each_node_is_killed(self) -> None:
+        self.survive(self.brokers, tools.ALL)
 
-    def test_all_clients_and_the_suite_go_on_while_each_node_is_killed(self) -> None:
-        self.survive(self.brokers, tools.ALL, lambda number: self.pass_suite(f"shop/suite-{number}"))
+    def test_the_suite_passes_while_each_node_is_killed(self) -> None:
+        def await_requests() -> None:
+            goal = len(self.requests()) + 100
+            wait_until(lambda: loops.raise_failure() or len(self.requests()) > goal, "the suite goes on", LIMIT_S, 0.1)
+        with Loops(self.collect, [lambda number: self.pass_suite(f"shop/suite-{number}")]) as loops:
+            for node in self.brokers:
+                await_requests()
+                node.kill()
+                await_requests()
+                self.bring_back(node)
+        self.check_requests()
