@@ -19,6 +19,7 @@
 #include "client/cli/gateway/webhook_queue.h"
 #include "client/cli/queues/topic_queues.h"
 #include "client/cli/verbs.h"
+#include "protocol/base/bucket_names.h"
 
 namespace sluice::cli {
 namespace {
@@ -279,6 +280,19 @@ void note_queues_left_out(const Session& session, const Admin& admin, const Back
                   names));
 }
 
+int complain_of_names(const Session& session, const Admin& admin, const std::vector<std::string>& names,
+                      const Error& error) {
+  const auto exists = [&](const std::string& topic) {
+    return admin.list_topics({topic}, session.timeout()).get().ok();
+  };
+  for (const std::string& name : names)
+    if (error.code == ErrorCode::unknown_topic && is_bucket_name(name) && exists(bucket_index_topic(name)) &&
+        !exists(name))
+      return session.complain(fmt::format("'{}' is a bucket, and no topic", name),
+                              fmt::format("write 'objects.{}.>'", name));
+  return session.complain("cannot list the topics", error);
+}
+
 int back_up(Session& session, const BackupOptions& given) {
   if (given.all && !given.names.empty())
     return session.misused("--all copies all topics", "leave out the names, or --all");
@@ -290,7 +304,7 @@ int back_up(Session& session, const BackupOptions& given) {
   const auto cluster = admin.cluster(session.timeout()).get();
   if (!cluster) return session.complain("cannot ask the broker", cluster.error());
   auto topics = admin.list_topics(given.names, session.timeout()).get();
-  if (!topics) return session.complain("cannot list the topics", topics.error());
+  if (!topics) return complain_of_names(session, admin, given.names, topics.error());
   if (topics->empty() && !given.names.empty())
     return session.complain("no topic is named so", "`sluice topic list` shows all");
   // A restore could not write this topic: only the broker does.

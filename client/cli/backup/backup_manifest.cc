@@ -149,7 +149,7 @@ Outcome choose(const std::vector<std::string>& names_and_patterns, Backup& from)
     if (!pattern) return Problem{pattern.error().message, "name topics, or patterns such as 'orders.*'"};
     if (std::ranges::none_of(from.topics, [&](const BackupTopic& topic) { return pattern->matches(topic.name); }))
       return Problem{fmt::format("the backup has no topic '{}'", text),
-                     "`sluice backup DIR --verify` lists its topics"};
+                     "`sluice backup DIR --verify` lists its topics; those of a bucket are 'objects.BUCKET.>'"};
     patterns.push_back(std::move(*pattern));
   }
   if (patterns.empty()) return {};

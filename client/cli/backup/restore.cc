@@ -73,10 +73,13 @@ Outcome meet_existing(const Session& session, const Admin& admin, const RestoreO
     if (found == there->end() || found->name != topic.name) continue;
     (is_unfinished(*found) ? unfinished : existing).push_back(topic.name);
   }
+  std::string of_buckets;
   // One topic of a bucket does not fit the other one from a backup.
   for (const BackupBucket& bucket : buckets_of(backup)) {
     const std::string &index = backup.topics[bucket.index].name, &data = backup.topics[bucket.data].name;
     const bool has_index = std::ranges::binary_search(existing, index);
+    if (has_index)
+      of_buckets = fmt::format(". `sluice bucket delete {}` deletes both topics of that bucket", bucket.name);
     if (has_index == std::ranges::binary_search(existing, data)) continue;
     if (unfinished.empty())
       return Problem{fmt::format("the broker has only one of the two topics of the bucket '{}'", bucket.name),
@@ -94,7 +97,8 @@ Outcome meet_existing(const Session& session, const Admin& admin, const RestoreO
   if (!existing.empty() && !given.skip_existing)
     return Problem{fmt::format("{} {} already", names_text(existing), existing.size() == 1 ? "exists" : "exist"),
                    "delete what is to be replaced, name the topics to restore, or leave those that exist as they are "
-                   "with --skip-existing"};
+                   "with --skip-existing" +
+                       of_buckets};
   std::erase_if(backup.topics,
                 [&](const BackupTopic& topic) { return std::ranges::binary_search(existing, topic.name); });
   drop_other_positions(backup);

@@ -71,6 +71,8 @@ class BucketBackup(RegistryTest):
         self.assert_objects(**wanted)
         self.assertEqual([one["settings"] for one in self.local("topic list 'objects.scans.>' --output json").json()], settings)
         self.assertAlmostEqual(self.data_bytes(), 1_200_000, delta=5_000, msg="no compression, and no garbage")
+        self.refused("backup", f"{self.backup}-named", "scans", says=["is a bucket", "'objects.scans.>'"])
+        self.refused("restore", str(self.backup), says=["sluice bucket delete scans"])
         self.local(f"topic delete {INDEX} --yes")
         self.refused("restore", str(self.backup), "--skip-existing", says=["only one of the two topics", f"topic delete {DATA}"])
         self.assertIn("can't bring back the bucket", self.local(f"backup {self.backup}-half").err)
@@ -107,11 +109,18 @@ class BucketBackup(RegistryTest):
         self.assertEqual(os.listdir(self.backup), ["manifest.json"])
 
     def test_an_object_that_is_broken_at_the_broker_is_named(self):
-        self.store("sound")
-        row = f"v=1 id={'a' * 32} part=0 chunk=9 reserved=1 time=1 extents=0:0:0:9"
-        self.local(f"produce {INDEX} --key object/broken", given=row.encode())
+        self.store("broken", bytes(600_000) + b"a bit flips" + bytes(600_000))
+        sound = self.store("sound")
+        self.node.terminate()
+        [segment] = [file for folder in self.node.partition_directories() for file in folder.glob("*.log") if b"a bit flips" in file.read_bytes()]
+        segment.write_bytes(segment.read_bytes().replace(b"a bit flips", b"a bit flops"))
+        self.node.start()
+        self.start("object", "get", "scans/broken", str(self.scratch / "file"))
+        wait_until(lambda: b"LOST OFFSETS" in self.run_cli("topic", "trim", DATA, "--damaged", "--dry-run").out, "the damage is found")
+        self.local(f"topic trim {DATA} --damaged --yes")
         for done in self.local(f"backup {self.backup}"), self.local(f"backup {self.backup} --verify"), self.restore():
             self.assertRegex(done.err, "lost chunks of 1 object in the bucket 'scans'.*'broken'")
+        self.assert_objects(sound=sound, broken=self.store("broken"))
 
     def test_images_come_back(self):
         registry, layers = self.registry(), [os.urandom(700_000), b"arm"]
