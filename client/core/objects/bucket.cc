@@ -40,14 +40,17 @@ BucketOptions within_limits(BucketOptions options) {
 
 std::string full_text(const BucketUsage& usage, std::uint64_t bytes) {
   const BucketInfo& bucket = usage.bucket;
-  const std::string uploads =
-      usage.upload_bytes == 0 ? "" : fmt::format(", and unfinished uploads have {}", size_text(usage.upload_bytes));
   const std::string collect = bucket.name == kImageBucket ? "image collect" : "object collect " + bucket.name;
-  return fmt::format(
-      "is full: it uses {} of {}, and has no room for {} more. {} of it is garbage{}. `sluice {} --now` frees the "
-      "garbage, and `sluice bucket set {} --max-size SIZE` raises the limit",
-      size_text(bucket.used_bytes), size_text(bucket.max_bytes), size_text(bytes), size_text(usage.garbage_bytes),
-      uploads, collect, bucket.name);
+  std::string text =
+      fmt::format("has no room for {} more: it uses {} of {}, and {} of it is garbage. ", size_text(bytes),
+                  size_text(bucket.used_bytes), size_text(bucket.max_bytes), size_text(usage.garbage_bytes));
+  if (usage.garbage_bytes > 0) text += fmt::format("`sluice {} --now` frees garbage. ", collect);
+  if (usage.uploads > 0)
+    text += fmt::format(
+        "Unfinished uploads have {}, and their latest chunks count as garbage. `sluice {} --now --idle 1h` "
+        "ends the idle ones. ",
+        size_text(usage.upload_bytes), collect);
+  return text + fmt::format("`sluice bucket set {} --max-size SIZE` raises the limit", bucket.name);
 }
 
 }  // namespace
@@ -120,6 +123,7 @@ void Bucket::Impl::keep_hash(const std::string& upload, PausedHash hash) {
 
 void Bucket::Impl::survey(bool create, const Done<BucketState>& done) {
   const Done<BucketState> described = or_fail(done, [self = shared_from_this(), done](const BucketState& state) {
+    self->stopped = state.stopped;
     self->index.catch_up(or_fail(done, [self, state, done] { done(state); }));
   });
   create ? topics.describe_or_create(options.limits, described) : topics.describe(described);

@@ -81,6 +81,7 @@ struct sluice_objects::Bucket::Impl : std::enable_shared_from_this<Impl> {
   sluice::objects::ChunkWindow window;
   sluice::objects::CollectionPlace collection;
   sluice::objects::SweptOffsets swept;
+  std::set<std::int32_t> stopped;                             ///< the partitions that served nothing at the last survey
   std::map<std::string, sluice::objects::PausedHash> paused;  ///< by upload; at most `max_uploads`
   std::map<std::string, std::int32_t> beginning;  ///< the partitions of the uploads whose first row is under way
 

@@ -53,7 +53,7 @@ void read_into_memory(const ReaderPtr& reader, std::size_t max_bytes, const Done
 
 Pending<ObjectInfo> Bucket::put(std::string name, std::string_view bytes, PutOptions options) const {
   if (!impl_) return kNoBucket;
-  for (const Result<void>& valid : {check_object_name(name), check_object_size(*impl_, bytes.size())})
+  for (const Result<void>& valid : {check_put(name, options), check_object_size(*impl_, bytes.size())})
     if (!valid) return impl_->core->refuse<ObjectInfo>(valid.error());
   const auto object = std::make_shared<WholeObject>(WholeObject{std::move(name), std::move(options), bytes.size()});
   object->content.add(bytes, impl_->options.chunk_bytes);

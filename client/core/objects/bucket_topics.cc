@@ -125,7 +125,12 @@ void BucketTopics::describe(const Done<BucketState>& done) const {
   find(or_fail(done, [name = name_, done](Found found) {
     if (!found.index || !found.data || found.data->partitions.empty()) return done(no_bucket(name));
     BucketState state{limits_of(found.data->topic), found.data->topic.id, std::move(found.data->partitions)};
-    for (const PartitionDescription& partition : state.partitions) state.info.used_bytes += partition.size_bytes;
+    for (std::size_t at = 0; at < state.partitions.size(); ++at) {
+      const PartitionDescription& partition = state.partitions[at];
+      state.info.used_bytes += partition.size_bytes;
+      if (partition.error && partition.error->code == ErrorCode::io_error)
+        state.stopped.insert(static_cast<std::int32_t>(at));
+    }
     done(std::move(state));
   }));
 }

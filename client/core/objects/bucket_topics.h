@@ -6,6 +6,8 @@
 // Thread safety: the loop's thread. Owner: each step has a copy.
 #pragma once
 
+#include <set>
+
 #include "client/core/objects/steps.h"
 
 namespace sluice::objects {
@@ -14,6 +16,7 @@ struct BucketState {
   BucketInfo info;
   std::string topic_id;                          ///< of the data
   std::vector<PartitionDescription> partitions;  ///< of the data
+  std::set<std::int32_t> stopped = {};           ///< these partitions serve nothing after a disk error
 
   std::uint64_t free_bytes() const { return info.max_bytes - std::min(info.max_bytes, info.used_bytes); }
 };

@@ -133,10 +133,12 @@ void ChunkWriter::pause(const Done<void>& done) {
 void ChunkWriter::save(const Done<void>& done) {
   if (failure_) return done(*failure_);
   row_.time_ms = bucket_->now_ms();
-  bucket_->index.write({{upload_key(row_.upload), encode_object_row(row_), revision_}},
+  sent_row_ = encode_object_row(row_);
+  bucket_->index.write({{upload_key(row_.upload), sent_row_, revision_}},
                        [this, began = now(), done](const Result<std::int64_t>& stored) {
                          if (!stored) {
                            const Error& why = stored.error();
+                           if (why.code == ErrorCode::conflict) sent_row_.clear();
                            return done(fail(why.code == ErrorCode::conflict ? check_row().error_or(why) : why));
                          }
                          revision_ = *stored;
@@ -174,6 +176,7 @@ void ChunkWriter::move_to_trash(int attempts, const Done<void>& done) {
   std::optional<KeyValueEntry> entry = bucket_->index.get(upload_key(row_.upload));
   if (!entry) return done({});
   const bool is_current = entry->revision == revision_;
+  if (!is_current && entry->value != sent_row_) return done(check_row());
   const bool is_paused =
       !row_.extents.empty() && row_.extents.back().first_chunk + row_.chunks_of(row_.extents.back()) == row_.reserved;
   if (is_current) entry->value = encode_object_row(written());

@@ -60,6 +60,7 @@ class ChunkWriter {
   const BucketPtr bucket_;
   ObjectRow row_;
   std::int64_t revision_;
+  std::string sent_row_;  ///< tells this writer's unanswered write from that of a rival
   std::uint32_t next_number_;
   SteadyTime saved_at_;
   std::uint64_t room_bytes_ = 0;  ///< of the bucket, less the chunks since the last check

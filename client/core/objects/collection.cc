@@ -89,7 +89,8 @@ class Collection {
     if (!row || (data != nullptr && row->partition >= std::ssize(data->partitions))) {
       ++round.report.unreadable_rows;
     } else if (kind == kTrashRows) {
-      if (has_waited(*row, options_.trash_wait)) return plan_tombstones(entry, *row, round);
+      if (has_waited(*row, options_.trash_wait) && !bucket_->stopped.contains(row->partition))
+        return plan_tombstones(entry, *row, round);
       ++round.report.waiting;
       round.report.waiting_bytes += row->size();
     } else if (kind == kUploadRows ? has_waited(*row, options_.upload_idle) : row->is_expired(bucket_->now_ms())) {

@@ -6,6 +6,7 @@ namespace sluice::objects {
 
 namespace {
 
+constexpr Millis kLongestSilence = std::chrono::seconds(2);
 /// A deposed leader may lack the newest chunks. These attempts outlast it.
 constexpr int kMostInterruptions = 10;
 constexpr Nanos kInterruptionPause = std::chrono::milliseconds(100);  ///< it grows with each attempt
@@ -29,18 +30,34 @@ void DataCursor::fetch(const Done<void>& done) {
   owner_.reset();
   if (position_ - fetched_ > bucket_.options.chunks_in_flight) unsubscribe();
   if (!subscriber_) return subscribe(done);
-  const Done<Batch> arrived = [this, done](const Result<Batch>& batch) {
+  await_batch(bucket_.core->deadline(bucket_.options.timeout), done);
+}
+
+void DataCursor::await_batch(SteadyTime deadline, const Done<void>& done) {
+  const Done<Batch> arrived = [this, deadline, done](const Result<Batch>& batch) {
     if (!batch) return interrupted(batch.error(), done);
-    if (!batch->extent())
-      return done(make_error(ErrorCode::timed_out,
-                             fmt::format("partition {} of '{}' did not deliver offset {} in time", partition_,
-                                         bucket_data_topic(bucket_.name), position_),
-                             true));
+    if (!batch->extent()) return explain_silence(deadline, done);
     accept(*batch);
     done({});
   };
-  subscriber_->poller().next(bucket_.core->deadline(bucket_.options.timeout), on_loop(bucket_.core, arrived),
-                             [] { return true; });
+  subscriber_->poller().next(std::min(deadline, bucket_.core->deadline(kLongestSilence)),
+                             on_loop(bucket_.core, arrived), [] { return true; });
+}
+
+/// A subscription waits silently for a partition that has stopped after damage.
+void DataCursor::explain_silence(SteadyTime deadline, const Done<void>& done) {
+  const std::string place = fmt::format("partition {} of '{}'", partition_, bucket_data_topic(bucket_.name));
+  if (bucket_.core->runtime->clock().steady() >= deadline)
+    return done(
+        make_error(ErrorCode::timed_out, fmt::format("{} did not deliver offset {} in time", place, position_), true));
+  BucketTopics(bucket_.core, bucket_.name, kLongestSilence)
+      .describe([this, place, deadline, done](const Result<BucketState>& state) {
+        if (!state || !state->stopped.contains(partition_)) return await_batch(deadline, done);
+        done(bucket_.error(
+            ErrorCode::io_error,
+            fmt::format("can't read {}, which has stopped after a disk error; `sluice status` names the remedy",
+                        place)));
+      });
 }
 
 void DataCursor::accept(const Batch& batch) {

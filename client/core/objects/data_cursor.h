@@ -24,12 +24,14 @@ class DataCursor {
   const Record* take();
   /// Keeps that record valid. It holds no credit.
   const std::shared_ptr<const void>& owner() const { return owner_; }
-  /// Waits for more records. Errors: timed_out, offset_out_of_range (the partition ends earlier), and those of a subscription.
+  /// Waits for more records. Errors: timed_out, io_error, offset_out_of_range (the partition ends earlier), and those of a subscription.
   void fetch(const Done<void>& done);
 
  private:
   void subscribe(const Done<void>& done);
   void unsubscribe();
+  void await_batch(SteadyTime deadline, const Done<void>& done);
+  void explain_silence(SteadyTime deadline, const Done<void>& done);
   void accept(const Batch& batch);
   void interrupted(const Error& why, const Done<void>& done);
 

@@ -19,6 +19,16 @@ void UploadContent::add(std::string_view bytes, std::size_t chunk_bytes) {
   }
 }
 
+Result<void> check_put(std::string_view name, const PutOptions& options) {
+  constexpr std::string_view kPrefix = "sha256:";
+  const std::string& digest = options.digest;
+  const bool is_digest = digest.starts_with(kPrefix) && digest.size() == kPrefix.size() + 64 &&
+                         digest.find_first_not_of("0123456789abcdef", kPrefix.size()) == std::string::npos;
+  if (digest.empty() || is_digest) return check_object_name(name);
+  return make_error(ErrorCode::invalid_argument,
+                    quoted_key(digest) + " is no digest: write 'sha256:' and 64 lower-case hexadecimal digits");
+}
+
 Result<void> check_object_size(const Bucket::Impl& bucket, std::uint64_t size) {
   if (size <= bucket.options.max_object_bytes) return {};
   return bucket.error(ErrorCode::too_large, fmt::format("takes objects of up to {}; split this one",
@@ -80,7 +90,7 @@ void Upload::Impl::abort(const Done<void>& done) {
 // ---- Finishing ----
 
 void Upload::Impl::finish(std::string name, PutOptions options, const Done<ObjectInfo>& done) {
-  if (const auto valid = check_object_name(name); !valid) return done(valid.error());
+  if (const auto valid = check_put(name, options); !valid) return done(valid.error());
   finish_ = {std::move(name), std::move(options)};
   const Done<std::string> hashed = or_fail(done, [this, done](const std::string& actual) {
     const std::string& expected = finish_.options.digest;

@@ -19,6 +19,7 @@ struct UploadContent {
   void add(std::string_view bytes, std::size_t chunk_bytes);
 };
 
+Result<void> check_put(std::string_view name, const PutOptions& options);
 Result<void> check_object_size(const Bucket::Impl& bucket, std::uint64_t size);
 
 // upload_start.cc has these calls of Bucket.

@@ -17,7 +17,7 @@ class ObjectReader {
   ObjectInfo info() const;
   /// Returns the next piece, of at most 512 KiB. Only one call at a time is possible. A read of the whole object checks the
   /// digest before it returns the last piece. Errors: corrupt (a chunk is missing, or the digest differs), not_found (the
-  /// object was removed and collected meanwhile), unauthorized, timed_out. Only timed_out lets the reader go on.
+  /// object was removed and collected meanwhile), io_error, unauthorized, timed_out. The last three let the reader go on.
   sluice::Pending<ObjectPiece> next() const;
 
   struct Impl;
@@ -31,7 +31,7 @@ class ObjectReader {
 /// any time. An upload without finish() or abort() stays for a day, and Bucket::resume() continues it.
 ///
 /// These errors end the handle: no_space (the bucket or a disk is full), too_large, in_use (another handle has continued
-/// the upload), not_found (it was finished, aborted or collected), and any other failure to store its bytes.
+/// the upload), not_found (it was finished, aborted or collected). So does any other failure to store its bytes.
 class Upload {
  public:
   /// An object without an upload. Bucket::upload() and Bucket::resume() make usable ones.
@@ -55,7 +55,7 @@ class Upload {
   /// Stores the object under a name, in place of an earlier one. The call can be repeated after these errors: conflict,
   /// corrupt (another digest was expected), invalid_argument, limit_reached (the index is full), outcome_unknown.
   sluice::Pending<ObjectInfo> finish(std::string name, PutOptions options = {}) const;
-  /// Drops the upload, also after an error. It never removes a finished object.
+  /// Drops the upload, also after an error. It never removes a finished object. Errors: in_use (the upload stays).
   sluice::Pending<void> abort() const;
 
   struct Impl;

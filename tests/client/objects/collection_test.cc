@@ -108,6 +108,8 @@ TEST_F(Garbage, AFullBucketNamesItsGarbageAndGetsItsSpaceBack) {
   const Upload upload = *bucket.upload().get();
   (void)upload.write(bytes).get();
   EXPECT_EQ(outcome(upload.pause()), "no_space");
+  EXPECT_EQ(full.message.find("--idle"), std::string::npos);
+  EXPECT_NE(upload.pause().get().error().message.find("--idle"), std::string::npos);
   must(upload.abort());
   must(bucket.collect(kNow));
   ASSERT_TRUE(eventually([&] { return bucket.usage().get()->bucket.used_bytes < 10'000; }));

@@ -23,7 +23,7 @@ TEST_F(Objects, EachChunkIsABatchOfItsOwn) {
   must(bucket_.put("a", kText));
   const Subscriber subscriber =
       *client_.subscribe({.topics = {kData}, .from = Position::start(), .credit_records = 1}).get();
-  for (int chunk = 0; chunk < 7; ++chunk) EXPECT_EQ(subscriber.poll(60s)->size(), 1U);
+  for (int chunk = 0; chunk < 7; ++chunk) ASSERT_EQ(subscriber.poll(60s)->size(), 1U);
 }
 
 TEST_F(Objects, AllRangesAreRightBetweenForeignRecordsAndShortChunks) {
@@ -61,6 +61,7 @@ TEST_F(Objects, OneOfManyWritersWinsWhole) {
 }
 
 TEST_F(Objects, AWrongDigestStoresNothing) {
+  EXPECT_EQ(outcome(bucket_.put("a", kText, {.digest = std::string(64, '0')})), "invalid_argument");
   EXPECT_EQ(outcome(bucket_.put("a", "other", {.digest = kTextDigest})), "corrupt");
   EXPECT_EQ(index().entries().size() + chunks(), 0U);
   EXPECT_EQ(outcome(bucket_.put("a", kText, {.digest = kTextDigest})), "done");

@@ -40,12 +40,24 @@ TEST_F(Uploads, AResumerTakesNewNumbersAndFencesTheFirstWriter) {
   must(second.write(kText.substr(second.size())));
   must(first.write("2222"));
   EXPECT_EQ(outcome(first.finish("a")), "in_use");
+  EXPECT_EQ(outcome(first.abort()), "in_use");
   EXPECT_EQ(bucket_.collect().get()->stray_chunks, 0U);
   must(second.finish("a"));
   EXPECT_EQ(content("a"), kText);
   EXPECT_EQ(chunks(), 7U + 2U);
   EXPECT_EQ(bucket_.collect().get()->stray_chunks, 2U);
   EXPECT_EQ(chunks(), 7U);
+}
+
+TEST_F(Uploads, AnAbortOvertakesItsOwnReservation) {
+  for (int round = 0; round < 20; ++round) {
+    const Upload upload = paused("1");
+    const auto written = upload.write(kText);
+    for (int delay = 0; delay < round; ++delay) must(admin_.list_topics());
+    EXPECT_EQ(outcome(upload.abort()), "done");
+    (void)written.get();
+  }
+  EXPECT_TRUE(index().entries(kUploadRows).empty());
 }
 
 TEST_F(Uploads, ARefusedChunkIsNeverTakenForStored) {
