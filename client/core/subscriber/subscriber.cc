@@ -118,14 +118,18 @@ void Subscriber::Impl::open() {
     fill_position(*into->mutable_from(), from);
     if (read_in.value >= 0) into->mutable_from()->set_read_in_epoch(read_in.value);
   };
-  for (const PartitionStart& start : options.partitions)
-    if (!inbox_.parts().contains({start.partition.topic, start.partition.partition})) add(start.partition, start.from);
+  // A partition can join before its node knows the position. It then still needs its start.
+  const auto lacks_position = [](const Part& part) { return !part.sought && part.fetched < 0; };
+  for (const PartitionStart& start : options.partitions) {
+    const auto joined = inbox_.parts().find({start.partition.topic, start.partition.partition});
+    if (joined == inbox_.parts().end() || lacks_position(*joined->second)) add(start.partition, start.from);
+  }
   std::vector<PartPtr> left_out;  // of the frame, which has a bound: they are sought once they have joined
   if (options.queue_group.empty()) {
     const std::size_t most = sessions_.max_header_bytes() - kSubscribeRoom;
     std::size_t bytes = subscribe.ByteSizeLong();
     for (const auto& [name, part] : inbox_.parts()) {
-      if ((!part->sought && part->fetched < 0) || part->is_leaving()) continue;
+      if (lacks_position(*part) || part->is_leaving()) continue;
       bytes += part->name.topic.size() + kPartitionStartBytes;
       if (bytes > most)
         left_out.push_back(part);
