@@ -110,7 +110,7 @@ int run_removal(Session& session, const RemovalFlags& given, const RemovalReques
   const auto plans = plan_removals(session, *client, store, given, request);
   if (!plans) return complain_of_removal(session, plans.error());
   const bool as_json = given.output == "json", acts = !given.dry_run && plans->has_writes;
-  const std::string sum = removal_sum(plans->each) + " of " + visible(request.repository);
+  const std::string sum = fmt::format("{} of '{}'", removal_sum(plans->each), visible(request.repository));
   if (!as_json && session.print(plans->text) != kDone) return kFailed;
   if (acts && as_json && !given.yes) say(plans->text);
   if (acts && !session.may_destroy(given.yes, fmt::format("Remove {}?", sum))) return kFailed;
@@ -153,7 +153,8 @@ int prune_images(Session& session, const RemovalFlags& given) {
     return kUsage;
   if (!given.keep && !given.older_than)
     return session.misused("--keep or --older-than must say which images stay",
-                           "for example --keep 20 --older-than 30d; --keep 0 chooses all images");
+                           given.untagged ? "for example --untagged --older-than 1d, which spares pushes under way"
+                                          : "for example --keep 20 --older-than 30d; --keep 0 chooses all images");
   const auto plan_old = [&](const Repository& repository, const RunningTags& running) {
     return images::plan_prune(repository, rules, running);
   };

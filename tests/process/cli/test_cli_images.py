@@ -81,6 +81,7 @@ class Images(ImageVerbs, RegistryTest):
         plans = self.local("image prune 'shop/>' --untagged --keep 0 --yes -o json").json()
         self.assertEqual([(plan["repository"], plan["manifests"]) for plan in plans], [(name, [digest_of(old)]) for name in ("shop/mail", ORDERS)])
         self.assertEqual([one["size"] for one in self.local("image list -o json").json()], [count * (len(old) + 1) + 2 for count in (2, 2, 3)])
+        self.refused("image", "prune", ">", "--untagged", status=USAGE, says=["--untagged --older-than"])
         self.refused("image", "prune", "shop.>", "--keep", "0", status=MISSING, says=["no repository matches"])
 
     def test_remove_takes_one_tag_and_refuses_a_running_image(self):
