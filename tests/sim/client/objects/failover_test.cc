@@ -1,0 +1,34 @@
+// Downloads that begin while the leaders change.
+#include <gtest/gtest.h>
+
+#include "tests/sim/client/objects/yard.h"
+
+namespace sluice::images::sim {
+namespace {
+
+// A node that hands its leadership over lets a partition join a subscription without a position.
+TEST(ObjectFailover, ADownloadKeepsItsStartUntilALeaderIsReady) {
+  Yard yard(1, 3);
+  const std::string bytes = content_of(1);
+  ASSERT_TRUE(yard.await([&] { return yard.bucket.put("file", bytes); }));
+  for (std::size_t round = 0; round < 6; ++round) {
+    std::vector<Pending<std::string>> reads;
+    auto& node = *yard.nodes[round % 3];
+    for (; reads.size() < 200; yard.scheduler.run_for(100us)) {
+      if (reads.size() == 30) node.stop();
+      reads.push_back(yard.bucket.get("file", {.catch_up = false}));
+    }
+    yard.run_until([&] { return node.is_on() ? "the node does not stop" : ""; });
+    node.boot();
+    for (const auto& read : reads) {
+      yard.run_until([&] { return read.ready() ? "" : "a read has no outcome"; });
+      const auto outcome = read.get();
+      ASSERT_TRUE(outcome == bytes) << "round " << round << ": " << outcome.error_or({}).message;
+    }
+    yard.run_until([&] { return yard.lack_of_cluster(); });
+  }
+  EXPECT_EQ(yard.promises.violation(), "");
+}
+
+}  // namespace
+}  // namespace sluice::images::sim
