@@ -71,7 +71,7 @@ class Cluster(GuardedSite):
         for nth in (2, 3):
             node = self.broker(shards=1, settings=NODE | {"peer.listen": f"127.0.0.{nth}:{nodes.PEER_PORT}", "http.listen": "", "dns.listen": ""})
             self.ok("cluster", "join", "--broker", str(node.data), given=self.local("cluster invite").out)
-        self.local("cluster status --wait")
+        wait_until(lambda: all(node["leads"] for node in self.local("cluster status --wait --output json").json()["nodes"]), "all nodes lead")
         self.user("operator --own 'objects.oci.>'")  # its line names all nodes
         self.direct, self.other = self.registry_with_tls(), self.registry_with_tls()
         self.balancer = self.enterContext(Server(self.scratch))
@@ -107,7 +107,7 @@ class Cluster(GuardedSite):
 
     def kill_amid_transfers(self, node: Broker) -> None:
         """The clients' transfers are short. These two are larger than all buffers, so the kill always falls into them."""
-        name, blob = f"shop/large-{node.port}", random.randbytes(32 << 20)
+        name, blob = "shop/large", random.randbytes(32 << 20)
         old, half = blob[::-1], len(blob) // 2
         self.direct.push(name, "1", old)
         pull = self.direct.send("GET", f"{name}/blobs/{digest_of(old)}").getresponse()
@@ -131,14 +131,13 @@ class Cluster(GuardedSite):
         counts = collections.Counter(request[0] for request in requests)
         self.assertGreater(min(counts[self.direct.address], counts[self.other.address]), len(requests) // 3)
 
-    def survive(self, victims: list[Broker], clients: list[type[tools.Tool]]) -> None:
+    def survive(self, victim: Broker, clients: list[type[tools.Tool]]) -> None:
         jobs = [functools.partial(self.push_and_pull, self.tool(kind)) for kind in clients]
         jobs.append(functools.partial(self.index_with_referrer, self.tool(tools.Crane), self.tool(tools.Oras)))
         with Loops(self.collect, jobs) as loops:
-            for node in victims:
-                self.kill_amid_transfers(node)
-                loops.await_round()
-                self.bring_back(node)
+            self.kill_amid_transfers(victim)
+            loops.await_round()
+            self.bring_back(victim)
         self.collect()
         self.check_requests()
         self.assertTrue(self.kept)
@@ -149,14 +148,20 @@ class Cluster(GuardedSite):
 
 class QuickKill(Cluster):
     def test_skopeo_crane_and_oras_go_on_without_the_first_node(self) -> None:
-        self.survive([self.node], [tools.Skopeo, tools.Oras])
+        self.survive(self.node, [tools.Skopeo, tools.Oras])
 
 
 class Kills(Cluster):
     runs_alone = True
 
-    def test_all_clients_go_on_while_each_node_is_killed(self) -> None:
-        self.survive(self.brokers, tools.ALL)
+    def test_all_clients_go_on_without_the_first_node(self) -> None:
+        self.survive(self.brokers[0], tools.ALL)
+
+    def test_all_clients_go_on_without_the_second_node(self) -> None:
+        self.survive(self.brokers[1], tools.ALL)
+
+    def test_all_clients_go_on_without_the_third_node(self) -> None:
+        self.survive(self.brokers[2], tools.ALL)
 
     def test_the_suite_passes_while_each_node_is_killed(self) -> None:
         def await_requests() -> None:
