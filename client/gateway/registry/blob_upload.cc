@@ -54,6 +54,7 @@ class BlobUpload final : public Call {
   void mount_or_create(const broker::Access& rights) {
     const std::string digest = parameter("mount").value_or(""), from = parameter("from").value_or("");
     if (!images::check_digest(digest) || !images::check_repository(from) || !may_pull(rights, from)) return create();
+    if (depot_.damaged.contains(digest)) return create();
     depot_.store.mount(endpoint_.repository, digest, from, outcome<void>([this, digest](const Result<void>& mounted) {
                          if (mounted) return confirm(digest);
                          is_absence(mounted.error()) ? create() : on_error(mounted.error());
@@ -150,6 +151,7 @@ class BlobUpload final : public Call {
                                             upload_.size(), actual, digest_)));
     depot_.store.link(endpoint_.repository, digest_, upload_, step([this] {
                         is_unannounced_ = false;
+                        depot_.damaged.erase(digest_);
                         confirm(digest_);
                       }));
   }

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <functional>
+#include <set>
 
 #include "client/gateway/base/side_thread.h"
 #include "client/gateway/registry/endpoint.h"
@@ -31,6 +32,8 @@ struct Depot {
   /// Lists and small downloads do not wait behind layers.
   Transfers lookups{context.seams.mailbox, context.options.bounds.transfers};
   std::uint64_t bytes_in = 0, bytes_out = 0;
+  /// Blobs whose last download met damage. HEAD and mount take them as absent, so the next push brings a new copy.
+  std::set<std::string> damaged;
   SideThread thread;
 };
 

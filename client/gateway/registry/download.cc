@@ -27,6 +27,8 @@ class Download final : public Call {
                              // A pusher that found a marked link would rely on a blob that may go soon.
                              if (blob.marked && is_head())
                                return refuse({kBlobUnknown, "No manifest refers to this blob."});
+                             if (is_head() && depot_.damaged.contains(endpoint_.reference))
+                               return refuse({kBlobUnknown, "This blob is damaged."});
                              offer(endpoint_.reference, "application/octet-stream", blob.size_bytes);
                            }));
   }
@@ -91,12 +93,20 @@ class Download final : public Call {
     transfer_.count(piece.bytes.size());
     depot_.bytes_out += piece.bytes.size();
     if (piece.last) {
+      if (status_ == 200) depot_.damaged.erase(endpoint_.reference);
       reader_ = {};
       return end_answer(range_.length);
     }
     if (!visit_.exchange.is_full()) return read();
     transfer_.awaits_client(true);
     visit_.exchange.when_drained(life_.guard([this] { read(); }));
+  }
+
+  void on_error(const Error& error) override {
+    constexpr std::size_t kMostDamaged = 10'000;
+    if (is_blob() && is_damage(error) && depot_.damaged.size() < kMostDamaged && transfer_.turn())
+      depot_.damaged.insert(endpoint_.reference);
+    Call::on_error(error);
   }
 
   int status_ = 200;

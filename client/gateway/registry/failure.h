@@ -40,6 +40,10 @@ struct Failure {
   bool is_problem = false;  ///< the operator must act
 };
 
+inline bool is_damage(const Error& error) {
+  return error.code == ErrorCode::corrupt || error.code == ErrorCode::io_error;
+}
+
 Failure failure_of(const Refusal& refusal, std::string cause = {});
 /// For an error of the store or the library.
 Failure failure_of(const Error& error);

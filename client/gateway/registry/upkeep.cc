@@ -55,7 +55,7 @@ void Upkeep::on_collected(const Result<images::CollectedImages>& collected) {
 
 void Upkeep::report(const Error& error) {
   if (!is_open_ && own_problem_.is_raised()) return;
-  has_met_damage_ = error.code == ErrorCode::corrupt || error.code == ErrorCode::io_error;
+  has_met_damage_ = is_damage(error);
   if (error.code == ErrorCode::no_space)
     failed_call_.raise({"no_space", "the registry has refused a push: " + error.message,
                         "`sluice bucket describe oci` shows the space, and `sluice image prune` removes old images"});
