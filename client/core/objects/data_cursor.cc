@@ -1,5 +1,6 @@
 #include "client/core/objects/data_cursor.h"
 
+#include "client/core/platform/admin.h"
 #include "client/core/subscriber/subscriber.h"
 
 namespace sluice::objects {
@@ -44,20 +45,25 @@ void DataCursor::await_batch(SteadyTime deadline, const Done<void>& done) {
                              on_loop(bucket_.core, arrived), [] { return true; });
 }
 
-/// A subscription waits silently for a partition that has stopped after damage.
+/// A subscription waits silently for a partition that has stopped after damage, or that was trimmed up to its end.
 void DataCursor::explain_silence(SteadyTime deadline, const Done<void>& done) {
   const std::string place = fmt::format("partition {} of '{}'", partition_, bucket_data_topic(bucket_.name));
   if (bucket_.core->runtime->clock().steady() >= deadline)
     return done(
         make_error(ErrorCode::timed_out, fmt::format("{} did not deliver offset {} in time", place, position_), true));
-  BucketTopics(bucket_.core, bucket_.name, kLongestSilence)
-      .describe([this, place, deadline, done](const Result<BucketState>& state) {
-        if (!state || !state->stopped.contains(partition_)) return await_batch(deadline, done);
-        done(bucket_.error(
-            ErrorCode::io_error,
-            fmt::format("can't read {}, which has stopped after a disk error; `sluice status` names the remedy",
-                        place)));
-      });
+  const Done<TopicDescription> described = [this, place, deadline, done](const Result<TopicDescription>& topic) {
+    if (!topic || partition_ >= std::ssize(topic->partitions)) return await_batch(deadline, done);
+    const PartitionDescription& partition = topic->partitions[static_cast<std::size_t>(partition_)];
+    if (partition.error && partition.error->code == ErrorCode::io_error)
+      return done(bucket_.error(
+          ErrorCode::io_error,
+          fmt::format("can't read {}, which has stopped after a disk error; `sluice status` names the remedy", place)));
+    if (partition.start_offset <= position_) return await_batch(deadline, done);
+    skip_to(partition.start_offset);
+    done({});
+  };
+  const Admin admin(std::make_shared<Admin::Impl>(bucket_.core));
+  await(bucket_.core, admin.describe_topic(bucket_data_topic(bucket_.name), kLongestSilence), described);
 }
 
 void DataCursor::accept(const Batch& batch) {

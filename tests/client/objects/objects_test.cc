@@ -136,6 +136,13 @@ TEST_F(Objects, AMissingChunkIsAnError) {
   EXPECT_EQ(rest_of(late), "not_found");
 }
 
+TEST_F(Objects, ATrimmedChunkIsMissingAlthoughNoRecordFollows) {
+  must(bucket_.put("a", "1"));
+  must(admin_.alter_topic(kData, {{.name = "cleanup.policy", .value = "compact,delete"}}));
+  must(admin_.delete_records({{{kData, row("object/a").partition}}}));
+  EXPECT_EQ(content("a"), "corrupt");
+}
+
 TEST_F(Objects, ACancelledPieceLeavesNoHole) {
   must(bucket_.put("a", kText));
   const ObjectReader reader = *other_.read("a").get();
