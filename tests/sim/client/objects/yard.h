@@ -30,7 +30,7 @@ class Yard final : public client::sim::Premises {
   template <class T, class Call>
   Result<T> await_done(Call call) {
     return await([&] {
-      const Pending<T> pending;
+      Pending<T> pending;
       call(pending.finisher());
       return pending;
     });
