@@ -40,7 +40,8 @@ sluice_fuzz(access_fuzz sluice_core sluice_sasl)
 sluice_fuzz(tls_stream_fuzz sluice_net)
 sluice_fuzz(peer_fuzz sluice_peer sluice_sim_net)
 # The whole command line would take minutes to build with the sanitizers.
-set(readers base/moment.cc base/output.cc base/terminal.cc capture/entry_*.cc capture/text_marks.cc logs/line_picker.cc
+set(readers base/moment.cc base/output.cc base/terminal.cc base/status_line.cc
+  capture/entry_*.cc capture/text_marks.cc logs/line_picker.cc
   telemetry/otlp_reader.cc telemetry/trace_context.cc traces/span.cc traces/trace_json.cc traces/trace_text.cc traces/trace_tree.cc)
 list(TRANSFORM readers PREPEND ${PROJECT_SOURCE_DIR}/client/cli/)
 sluice_library(sluice_cli_readers FILES ${readers} DEPENDS sluice_telemetry sluice_figures sluice_native simdjson::simdjson)
