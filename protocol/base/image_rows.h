@@ -21,7 +21,7 @@ inline constexpr std::string_view kLinkRows = "link/", kManifestRows = "manifest
                                   kTagRows = "tag/", kRepositoryRows = "repository/";
 inline constexpr std::string_view kMarkedLink = "marked";
 
-/// Who pushed something, and when.
+/// The user and the time of a push.
 struct Pushed {
   std::string user = {};   ///< empty: the broker is open
   std::int64_t at_ms = 0;  ///< since 1970 UTC
