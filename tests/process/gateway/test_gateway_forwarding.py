@@ -121,7 +121,7 @@ class Answers(ForwardingTest):
             self.assertEqual(self.front.get("/orders").refusal, (502, "bad_answer"))
 
     def test_an_early_refusal_reaches_a_caller_that_still_sends(self):
-        self.orders.says("/orders", b"HTTP/1.1 413 No\r\nContent-Length: 2\r\n\r\nno")
+        self.orders.says("/orders", b"HTTP/1.1 413 No\r\nContent-Length: 2\r\n\r\nno", early=True)
         self.assertEqual(self.front.post("/orders", bytes(20 << 20)).body, b"no")
 
     def test_head_keeps_the_length(self):

@@ -15,9 +15,13 @@ class HttpService:
         self.server.service, self.port = self, self.server.server_port
         threading.Thread(target=self.server.serve_forever, args=(0.02,), daemon=True).start()
 
-    def says(self, path, answer):
-        """Answers with exactly these bytes, and closes the connection."""
-        self.scripts[path] = lambda call: call.wfile.write(answer)
+    def says(self, path, answer, early=False):
+        """Answers with exactly these bytes, and closes the connection. An early answer does not wait for the request's body."""
+        def script(call):
+            if not early:
+                b"".join(call.pieces())
+            call.wfile.write(answer)
+        self.scripts[path] = script
 
     def hangs(self, path):
         self.scripts[path] = lambda call: call.rfile.read()
