@@ -12,6 +12,8 @@ namespace {
 
 /// A shard is busy while it gets DirectWriteOptions::least_bytes in this time, and a little longer.
 constexpr Nanos kBusyWindow = std::chrono::milliseconds(20), kLongestBacklog = 8 * kBusyWindow;
+/// The spills of large batches delay small ones even at a low rate. So beside small batches, a large one counts for more.
+constexpr Nanos kLargeBatchTakes = kBusyWindow * 3 / 4, kMixedFor = std::chrono::milliseconds(200);
 /// The waiting entries of a shard have up to so many of the largest writes.
 constexpr std::size_t kWritesAhead = 4;
 /// The flush buffers must have room for so many of the largest writes. Otherwise the journal is faster.
@@ -30,10 +32,13 @@ constexpr Ending kEndingWhenIdle{1, 32}, kEndingWhenServing{60, 2};
 
 void DirectWrites::count_arrival(std::size_t bytes) {
   ReplicaContext& context = group_.context;
-  if (context.direct_writes.least_bytes == 0 || bytes < context.direct_writes.least_batch_bytes) return;
+  const DirectWriteOptions& options = context.direct_writes;
+  if (bytes < options.least_batch_bytes) context.has_new_small_batch = true;
+  if (options.least_bytes == 0 || bytes < options.least_batch_bytes) return;
   const SteadyTime now = context.clock.steady();
-  const Nanos takes =
-      kBusyWindow * static_cast<Nanos::rep>(bytes) / static_cast<Nanos::rep>(context.direct_writes.least_bytes);
+  if (std::exchange(context.has_new_small_batch, false)) context.mixed_until = now + kMixedFor;
+  Nanos takes = kBusyWindow * static_cast<Nanos::rep>(bytes) / static_cast<Nanos::rep>(options.least_bytes);
+  if (now < context.mixed_until && takes >= kBusyWindow / 8) takes = std::max(takes, kLargeBatchTakes);
   context.backlog_ends = std::min(std::max(context.backlog_ends, now) + takes, now + kLongestBacklog);
 }
 

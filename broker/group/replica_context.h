@@ -77,6 +77,8 @@ struct ReplicaContext {
   KeyTables key_tables = {};
   std::size_t direct_bytes = 0;       ///< of the entries of all the shard's replicas that wait for their runs
   SteadyTime backlog_ends{0};         ///< of the arrived appends, at the pace of DirectWriteOptions::least_bytes
+  SteadyTime mixed_until{0};          ///< small batches have arrived between larger ones
+  bool has_new_small_batch = false;   ///< since the last larger one; so a small batch costs no look at the clock
   std::size_t unspilled_batches = 0;  ///< of all the shard's replicas
   SteadyTime journal_shared{0};       ///< when an entry last took its batches through the journal
 

@@ -47,6 +47,27 @@ TEST(ShardRuns, WhatIsMuchIsWrittenOnceAndSurvives) {
   }
 }
 
+TEST(ShardRuns, ASlowStreamOfLargeBatchesIsWrittenOnceOnlyBesideSmallOnes) {
+  ShardMachine m;
+  m.direct_writes = {.least_bytes = 64U << 10, .most_bytes = 24U << 10, .least_stretch_bytes = 1};
+  ASSERT_TRUE(m.start());
+  m.create();
+  m.create({}, 1);
+  const auto direct_of_20 = [&](int every_ms, bool with_small) {
+    const std::uint64_t before = run_bytes(m);
+    for (int nth = 0; nth < 20; ++nth) {
+      if (with_small) m.send("small", {}, false, 1);
+      m.send(value_of(nth, 8192));
+      m.run(std::chrono::milliseconds(every_ms));
+    }
+    m.run(std::chrono::seconds(1));
+    return (run_bytes(m) - before) / 8192;
+  };
+  EXPECT_GE(direct_of_20(10, true), 18U);
+  EXPECT_EQ(direct_of_20(10, false), 0U);
+  EXPECT_EQ(direct_of_20(50, true), 0U);
+}
+
 TEST(ShardRuns, ManyPartitionsWithOneBatchEachAreWrittenOnce) {
   ShardMachine m;
   m.direct_writes = small_direct_writes();
