@@ -9,7 +9,15 @@ namespace {
 constexpr Nanos kRenewRowAfter = std::chrono::minutes(10);
 constexpr std::int64_t kCallEveryMs = 1000;
 constexpr int kAbortAttempts = 16;
+constexpr std::uint32_t kClusterChunksInOne = 4;
+
+bool is_in_cluster(const Bucket::Impl& bucket) { return bucket.core->cluster.nodes().size() > 1; }
 }  // namespace
+
+std::uint32_t chunk_bytes_of_new_upload(const Bucket::Impl& bucket) {
+  const std::uint32_t most = bucket.options.chunk_bytes;
+  return is_in_cluster(bucket) && most == BucketOptions().chunk_bytes ? most / kClusterChunksInOne : most;
+}
 
 Error no_upload(const Bucket::Impl& bucket, std::string_view id) {
   return bucket.error(ErrorCode::not_found,
@@ -42,23 +50,32 @@ void ChunkWriter::send(std::deque<std::string>& chunks, bool all, const Done<voi
   const Done<void> again = [this, &chunks, all, done](const Result<void>& step) {
     step ? send(chunks, all, done) : done(fail(step.error()));
   };
-  for (; !chunks.empty() && (all || chunks.front().size() == row_.chunk_bytes); chunks.pop_front()) {
-    const auto bytes = static_cast<std::uint32_t>(chunks.front().size());
+  while (!chunks.empty() && (all || chunks.front().size() >= row_.chunk_bytes)) {
+    const std::string_view chunk = std::string_view(chunks.front()).substr(0, row_.chunk_bytes);
+    const auto bytes = static_cast<std::uint32_t>(chunk.size());
     if (in_flight_.size() >= most_in_flight()) return await_oldest(again);
     if (next_number_ == row_.reserved || bytes > room_bytes_) return find_room(bytes, again);
-    in_flight_.push_back({next_number_, bytes, now(),
-                          bucket_->data.publish(row_.partition, {row_.upload, next_number_}, chunks.front())});
+    in_flight_.push_back(
+        {next_number_, bytes, now(), bucket_->data.publish(row_.partition, {row_.upload, next_number_}, chunk)});
     ++next_number_;
     room_bytes_ -= bytes;
+    // put() cuts its content before it knows the size of the chunks.
+    if (chunks.front().erase(0, bytes).empty()) chunks.pop_front();
   }
-  if (!in_flight_.empty() && (all || in_flight_.front().outcome.ready())) return await_oldest(again);
+  // The writer of a near cluster may share its cores. It waits here, and so hashes nothing while the nodes work.
+  if (!in_flight_.empty() && (all || most_in_flight() == 1 || in_flight_.front().outcome.ready()))
+    return await_oldest(again);
   if (!all && now() - saved_at_ > kRenewRowAfter) return save(again);
   done({});
 }
 
+std::uint32_t ChunkWriter::in_own_chunks(std::uint32_t chunks) const {
+  return chunks * std::clamp(bucket_->options.chunk_bytes / row_.chunk_bytes, 1U, kClusterChunksInOne);
+}
+
 std::uint32_t ChunkWriter::most_in_flight() const {
-  const std::uint32_t most = bucket_->options.chunks_in_flight;
-  if (bucket_->core->cluster.nodes().size() <= 1) return most;
+  const std::uint32_t most = in_own_chunks(bucket_->options.chunks_in_flight);
+  if (!is_in_cluster(*bucket_)) return most;
   // A reservation measures the round trip, so it must not queue behind chunks.
   return next_number_ == row_.reserved ? 1 : bucket_->window.chunks(most);
 }
@@ -83,7 +100,7 @@ Result<void> ChunkWriter::add_to_extents(std::uint32_t number, std::uint32_t byt
     return bucket_->error(ErrorCode::corrupt, "has lost chunks of this upload; begin it again");
   has_news_ = true;
   if (last != nullptr && last->bytes == std::uint64_t{number - last->first_chunk} * row_.chunk_bytes &&
-      row_.chunks_of(*last) < bucket_->options.reserved_chunks) {
+      row_.chunks_of(*last) < in_own_chunks(bucket_->options.reserved_chunks)) {
     last->last_offset = offset;
     last->bytes += bytes;
     return {};
@@ -120,7 +137,7 @@ void ChunkWriter::find_room(std::uint64_t bytes, const Done<void>& done) {
 void ChunkWriter::reserve(const Done<void>& done) {
   if (next_number_ >= kMaxChunkNumbers)
     return done(bucket_->error(ErrorCode::too_large, "has no chunk numbers left for this upload; begin it again"));
-  row_.reserved = std::min(next_number_ + bucket_->options.reserved_chunks, kMaxChunkNumbers);
+  row_.reserved = std::min(next_number_ + in_own_chunks(bucket_->options.reserved_chunks), kMaxChunkNumbers);
   save(done);
 }
 

@@ -48,6 +48,8 @@ class ChunkWriter {
     SteadyTime sent_at;
     Pending<Published> outcome;
   };
+  /// The options count chunks of the full size.
+  std::uint32_t in_own_chunks(std::uint32_t chunks) const;
   std::uint32_t most_in_flight() const;
   void await_oldest(const Done<void>& done);
   Result<void> add_to_extents(std::uint32_t number, std::uint32_t bytes, std::int64_t offset);
@@ -73,6 +75,8 @@ class ChunkWriter {
   std::atomic<std::int64_t> called_ms_ = 0;  ///< the time of the last send(); 0 after a failure
 };
 
+/// Other records wait while a cluster replicates a chunk. So chunks are smaller there, unless the program chose their size.
+std::uint32_t chunk_bytes_of_new_upload(const Bucket::Impl& bucket);
 Error no_upload(const Bucket::Impl& bucket, std::string_view id);
 
 }  // namespace sluice::objects

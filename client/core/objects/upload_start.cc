@@ -63,7 +63,7 @@ void add_upload(const BucketPtr& bucket, const BucketState& state, const UploadO
   }
   const ObjectRow row{.upload = bucket->core->runtime->random().topic_id().hex(),
                       .partition = *partition,
-                      .chunk_bytes = bucket->options.chunk_bytes,
+                      .chunk_bytes = chunk_bytes_of_new_upload(*bucket),
                       .note = options.note};
   const auto upload = std::make_shared<Upload::Impl>(bucket, row, Bucket::kAbsent);
   bucket->beginning[upload->id] = *partition;

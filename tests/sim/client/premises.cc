@@ -39,7 +39,7 @@ void Premises::start_nodes(std::size_t number) {
   settings_.data_dir = "data";
   settings_.journal_file_bytes = 512U << 10;
   settings_.journal_capacity_bytes = 2U << 20;
-  settings_.kafka_max_request_bytes = 128U << 10;
+  settings_.kafka_max_request_bytes = 136U << 10;  // a cluster's chunk fits
   settings_.memory_budget_bytes = 256U << 20;
   settings_.disk_min_free_bytes = 1U << 20;
   settings_.disk_reserve_bytes = 64U << 10;

@@ -1,4 +1,4 @@
-// Downloads that begin while the leaders change.
+// Transfers in a cluster.
 #include <gtest/gtest.h>
 
 #include "tests/sim/client/objects/yard.h"
@@ -28,6 +28,17 @@ TEST(ObjectFailover, ADownloadKeepsItsStartUntilALeaderIsReady) {
     yard.run_until([&] { return yard.lack_of_cluster(); });
   }
   EXPECT_EQ(yard.promises.violation(), "");
+}
+
+TEST(ObjectsInACluster, HaveSmallerChunksAndAsFewExtents) {
+  Yard yard(1, 3);
+  const Bucket bucket = yard.client.objects("large", {.reserved_chunks = 1, .max_extents = 2});
+  std::string bytes;
+  while (bytes.size() < 700'000) bytes += std::to_string(bytes.size());
+  ASSERT_TRUE(yard.await([&] { return bucket.put("file", bytes); }));
+  EXPECT_TRUE(yard.await([&] { return bucket.get("file"); }) == bytes);
+  const ObjectReader reader = *yard.await([&] { return bucket.read("file"); });
+  EXPECT_EQ(yard.await([&] { return reader.next(); })->bytes.size(), 128U << 10);
 }
 
 }  // namespace
