@@ -67,15 +67,18 @@ void Wire::append_chunk(std::string_view piece, bool last) {
   if (last) output_ += "0\r\n\r\n";
 }
 
-void Wire::flush() {
-  if (!may_send_) output_.clear();
-  if (is_sending_ || output_.empty()) return;
+void Wire::flush(SharedBytes tail) {
+  if (!may_send_) return output_.clear();
+  if (is_sending_) output_ += as_text(tail);
+  if (is_sending_ || (output_.empty() && tail.empty())) return;
   is_sending_ = true;
+  sending_bytes_ = output_.size() + tail.size();
   sending_->swap(output_);
   checks_without_progress_ = 0;
   progress_check_.set(kLongestStall / kChecksOfAStall);
   std::vector<SharedBytes> pieces;
-  pieces.emplace_back(sending_, as_bytes(*sending_), sending_->size());
+  if (!sending_->empty()) pieces.emplace_back(sending_, as_bytes(*sending_), sending_->size());
+  if (!tail.empty()) pieces.push_back(std::move(tail));
   stream_->write(std::move(pieces), [this](const Result<void>& outcome) { on_written(outcome); });
 }
 

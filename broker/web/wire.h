@@ -53,10 +53,11 @@ class Wire {
   void frame_body(Length length);
   /// Appends a piece of a body in chunks.
   void append_chunk(std::string_view piece, bool last);
-  void flush();
+  /// Sends the output, and `tail` behind it. It copies `tail` only if earlier bytes are still unsent.
+  void flush(SharedBytes tail = {});
   /// Whether on_drained() is due.
   bool is_sending() const { return is_sending_; }
-  std::size_t unsent_bytes() const { return output_.size() + (is_sending_ ? sending_->size() : 0); }
+  std::size_t unsent_bytes() const { return output_.size() + (is_sending_ ? sending_bytes_ : 0); }
 
   void close();
   /// The owner may replace it while nothing is read or written.
@@ -74,6 +75,7 @@ class Wire {
   std::string_view input_;
   std::string output_;
   const std::shared_ptr<std::string> sending_ = std::make_shared<std::string>();
+  std::size_t sending_bytes_ = 0;  ///< with the tail
   bool may_receive_ = true, may_send_ = true, is_sending_ = false;
   Deadline progress_check_;
   std::size_t untaken_bytes_ = 0;  ///< at the last check

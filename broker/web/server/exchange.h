@@ -12,6 +12,7 @@
 
 #include "broker/web/head.h"
 #include "broker/web/ip_address.h"
+#include "protocol/base/bytes.h"
 #include "protocol/base/unique_function.h"
 
 namespace sluice::web {
@@ -55,6 +56,8 @@ class Exchange {
   virtual void answer(int status, const Fields& fields, Length length) = 0;
   /// Copies a piece of the answer's body. The answer to a HEAD ends with its head.
   virtual void write(std::string_view piece, bool last) = 0;
+  /// As write(), but the session may keep the piece instead of a copy.
+  virtual void write_shared(const SharedBytes& piece, bool last) { write(as_text(piece), last); }
   /// As the last write(), with fields behind the body. HTTP/1 leaves them out, and so does an answer without a body.
   virtual void write_last(std::string_view piece, const Fields& /*trailers*/) { write(piece, true); }
   /// Whether the writer should wait for when_drained().

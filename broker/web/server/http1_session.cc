@@ -181,6 +181,12 @@ class Http1Session final : public Session, Exchange {
     wire_.is_sending() ? connection_.deadline().clear() : connection_.deadline().set({});
   }
 
+  void write_shared(const SharedBytes& piece, bool last) override {
+    if (state_ != State::serving || now_.is_chunked || now_.is_bodiless) return write(as_text(piece), last);
+    wire_.flush(piece);
+    write({}, last);
+  }
+
   void finish() {
     pulled_ = nullptr;
     drained_ = nullptr;

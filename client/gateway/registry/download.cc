@@ -89,7 +89,7 @@ class Download final : public Call {
 
   void send(const ObjectPiece& piece) {
     if (!visit_.is_answered()) visit_.answer(status_, with_usual_fields(std::move(fields_)), range_.length);
-    visit_.write(piece.bytes, piece.last);
+    visit_.write_shared({piece.owner, as_bytes(piece.bytes), piece.bytes.size()}, piece.last);
     transfer_.count(piece.bytes.size());
     depot_.bytes_out += piece.bytes.size();
     if (piece.last) {

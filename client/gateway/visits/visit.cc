@@ -67,10 +67,19 @@ void Visit::answer(int status, web::Fields fields, web::Length length) {
   exchange.answer(status, fields, length);
 }
 
+void Visit::count_output(std::size_t bytes) {
+  bytes_out_ += bytes;
+  if (tally) tally->usage.bytes_out += bytes;
+}
+
 void Visit::write(std::string_view piece, bool last) {
-  bytes_out_ += piece.size();
-  if (tally) tally->usage.bytes_out += piece.size();
+  count_output(piece.size());
   exchange.write(piece, last);
+}
+
+void Visit::write_shared(const SharedBytes& piece, bool last) {
+  count_output(piece.size());
+  exchange.write_shared(piece, last);
 }
 
 void Visit::reply(WholeAnswer whole) {

@@ -59,6 +59,7 @@ class Visit final : public web::Task, public RosterEntry {
   /// As those of web::Exchange.
   void answer(int status, web::Fields fields, web::Length length);
   void write(std::string_view piece, bool last);
+  void write_shared(const SharedBytes& piece, bool last);
   void reply(WholeAnswer whole);
   bool is_answered() const { return status_ != 0; }
   Nanos age() const { return desk.context.clock.steady() - began_; }
@@ -93,6 +94,7 @@ class Visit final : public web::Task, public RosterEntry {
   std::vector<FailedAttempt> retried_from;
 
  private:
+  void count_output(std::size_t bytes);
   void count(int status);
   /// Returns false if the answer has begun, and cuts that off.
   bool note_refusal(int status, std::string_view reason, std::string detail);
