@@ -9,6 +9,7 @@
 namespace sluice {
 
 inline constexpr const char *kBucketSizeSetting = "retention.bytes", *kBucketTtlSetting = "retention.ms";
+inline constexpr const char* kBucketLagSetting = "max.compaction.lag.ms";
 
 /// Empty: it is not set.
 template <class Topic>
@@ -32,6 +33,12 @@ bool suits_bucket(const Topic& topic) {
   const auto part = bucket_of_topic(topic.name);
   return part && explicit_setting(topic, "cleanup.policy") == "compact" &&
          (!part->is_index || topic.partitions.size() == 1);
+}
+
+/// Any topic may have such a name. The topic of an incomplete or changed bucket also has this setting.
+template <class Topic>
+bool was_made_for_bucket(const Topic& topic) {
+  return bucket_of_topic(topic.name) && !explicit_setting(topic, kBucketLagSetting).empty();
 }
 
 template <class Topic>

@@ -63,12 +63,30 @@ class Space(ConsoleSetUp, NodesTest):
     def problems(self):
         return [(one["code"], one["subject"]) for one in self.run_cli("status", "--output", "json").json()["problems"]]
 
+    def broken_buckets(self):
+        return [one for one in self.run_cli("status", "--output", "json").json()["problems"] if one["code"] == "bucket_broken"]
+
     @staticmethod
     def stored_bytes(node):
         try:
             return sum(file.stat().st_blocks * 512 for folder in node.partition_directories() for file in folder.glob("*.log"))
         except FileNotFoundError:
             return Space.stored_bytes(node)
+
+    def test_a_deleted_or_changed_topic_is_a_problem_until_its_remedy(self):
+        self.machine()
+        self.ok("topic", "create", "objects.foreign.data", "--set", "cleanup.policy=compact")
+        self.ok("produce", "objects.foreign.data", "--key", "k", given=b"v\n")
+        self.ok("bucket", "create", "half")
+        self.ok("topic", "delete", "objects.half.index", "--yes")
+        for change in ("alter objects.scans.data --set cleanup.policy=delete", "delete objects.scans.data", "delete objects.scans.index"):
+            self.ok("object", "put", "scans/a", "-", "--create", given=b"a")
+            self.ok("topic", *change.split(), "--yes")
+            [problem] = wait_until(self.broken_buckets, "the problem")
+            self.assertIn(change.split()[1], problem["text"])
+            self.assertRegex(self.run_cli("object", "put", "scans/b", "-", "--create", given=b"b").err, "sluice (status|bucket delete)")
+            self.ok(*problem["advice"].split("`")[1].split()[1:], "--yes")
+            wait_until(lambda: not self.broken_buckets(), "the problem ends")
 
     def test_a_full_bucket_is_a_problem_until_a_removal_frees_all_replicas(self):
         self.machine()

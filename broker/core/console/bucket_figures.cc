@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "broker/core/cluster_view.h"
 #include "broker/core/console/figures.h"
@@ -22,12 +23,53 @@ struct ToldTopic {
   std::vector<TopicSettingText> settings;
 };
 
-std::optional<ToldTopic> topic_of_bucket(const TopicInfo* topic) {
+std::optional<ToldTopic> as_told(const TopicInfo* topic) {
   if (topic == nullptr || topic->phase != TopicPhase::live) return std::nullopt;
   ToldTopic told{topic->name, topic->partitions, describe_topic_settings(topic->settings)};
   std::erase_if(told.settings, [](const TopicSettingText& one) { return one.is_default; });
-  if (!suits_bucket(told)) return std::nullopt;
   return told;
+}
+
+std::optional<ToldTopic> topic_of_bucket(const TopicInfo* topic) {
+  auto told = as_told(topic);
+  return told && suits_bucket(*told) ? told : std::nullopt;
+}
+
+/// Returns the names of all buckets that have a topic.
+std::set<std::string_view> bucket_names_in(const ClusterView& view) {
+  std::set<std::string_view> names;
+  for (auto topic = view.topics().lower_bound(kBucketTopicPrefix);
+       topic != view.topics().end() && topic->first.starts_with(kBucketTopicPrefix); ++topic)
+    if (const auto part = bucket_of_topic(topic->first)) names.insert(part->bucket);
+  return names;
+}
+
+std::optional<BrokenBucket::Fault> fault_of_bucket_topic(const std::optional<ToldTopic>& topic) {
+  using enum BrokenBucket::Fault;
+  if (!topic) return missing;
+  if (suits_bucket(*topic)) return std::nullopt;
+  return explicit_setting(*topic, "cleanup.policy") == "compact" ? partitions : policy;
+}
+
+Problem broken_bucket(const BrokenBucket& bucket) {
+  const auto with = [&](std::string_view fault, std::string advice) {
+    return Problem{"bucket_broken",
+                   Problem::Severity::warning,
+                   fmt::format("bucket {} does not work, because its topic {} {}", bucket.name, bucket.topic, fault),
+                   std::move(advice),
+                   true,
+                   "buckets",
+                   bucket.name};
+  };
+  if (bucket.fault == BrokenBucket::Fault::policy)
+    return with(
+        "has another cleanup.policy",
+        fmt::format("run `sluice topic alter {} --set cleanup.policy=compact` before retention deletes its records",
+                    bucket.topic));
+  if (bucket.fault == BrokenBucket::Fault::partitions)
+    return with("has more than one partition",
+                "remove both topics with `sluice topic delete`, and then create or restore the bucket");
+  return with("is missing", fmt::format("run `sluice bucket delete {}`, and then create or restore it", bucket.name));
 }
 
 Problem nearly_full_bucket(const BucketFigures& bucket) {
@@ -54,13 +96,23 @@ std::optional<BucketFigures> bucket_in(const ClusterView& view, std::string_view
 
 std::vector<BucketFigures> buckets_in(const ClusterView& view) {
   std::vector<BucketFigures> buckets;
-  for (auto topic = view.topics().lower_bound(kBucketTopicPrefix);
-       topic != view.topics().end() && topic->first.starts_with(kBucketTopicPrefix); ++topic) {
-    const auto part = bucket_of_topic(topic->first);
-    if (!part || part->is_index) continue;
-    if (auto bucket = bucket_in(view, part->bucket)) buckets.push_back(std::move(*bucket));
-  }
+  for (const std::string_view name : bucket_names_in(view))
+    if (auto bucket = bucket_in(view, name)) buckets.push_back(std::move(*bucket));
   return buckets;
+}
+
+std::vector<BrokenBucket> broken_buckets_in(const ClusterView& view) {
+  std::vector<BrokenBucket> broken;
+  for (const std::string_view name : bucket_names_in(view)) {
+    const std::string data_topic = bucket_data_topic(name), index_topic = bucket_index_topic(name);
+    const auto data = as_told(view.find(data_topic)), index = as_told(view.find(index_topic));
+    if (!(data && was_made_for_bucket(*data)) && !(index && was_made_for_bucket(*index))) continue;
+    if (const auto of_data = fault_of_bucket_topic(data))
+      broken.push_back({std::string(name), data_topic, index_topic, *of_data});
+    else if (const auto of_index = fault_of_bucket_topic(index))
+      broken.push_back({std::string(name), index_topic, data_topic, *of_index});
+  }
+  return broken;
 }
 
 std::optional<std::uint64_t> bytes_of_bucket(const Figures& figures, std::string_view name) {
@@ -84,6 +136,16 @@ std::vector<Problem> problems_of_buckets(const std::vector<BucketFigures>& bucke
     problems.push_back({"more_buckets", Problem::Severity::notice,
                         fmt::format("more than {} buckets are nearly full, and the others are left out", most),
                         "`sluice bucket list` shows the sizes of all", false, "buckets"});
+  return problems;
+}
+
+std::vector<Problem> problems_of_broken_buckets(const Figures& figures, const Access& rights, std::size_t most) {
+  std::vector<Problem> problems;
+  for (const BrokenBucket& bucket : figures.broken_buckets) {
+    const TopicFigures* const other = figures.topic(bucket.other_topic);
+    if (bucket.fault == BrokenBucket::Fault::missing && (other == nullptr || other->bytes == 0)) continue;
+    if (problems.size() < most && may_see_topic(rights, bucket.topic)) problems.push_back(broken_bucket(bucket));
+  }
   return problems;
 }
 

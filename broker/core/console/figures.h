@@ -132,6 +132,7 @@ struct Figures {
   bool has_all_causes = true;        ///< false: transactions are missing, or it is unknown whether a position is stuck
   std::vector<QueueFigures> queues;  ///< by name
   std::vector<BucketFigures> buckets;
+  std::vector<BrokenBucket> broken_buckets;
   std::map<ProducerId, std::shared_ptr<TransactionFigures>> transactions;
   NodeId self = {};                    ///< the node that has collected them
   std::vector<pb::NodeFigures> nodes;  ///< by id

@@ -296,6 +296,8 @@ std::vector<Problem> problems_of(const Figures& figures, const Access& rights, c
   if (auto problem = problem_of_transactions(figures, rights)) list.found.push_back(std::move(*problem));
   list.groups();
   list.queues();
+  for (Problem& problem : problems_of_broken_buckets(figures, rights, list.most_of_a_kind))
+    list.found.push_back(std::move(problem));
   for (Problem& problem : problems_of_buckets(figures.buckets, rights, list.most_of_a_kind))
     list.found.push_back(std::move(problem));
   const auto gravity = [](const Problem& one) { return std::tuple(one.severity, one.is_error_there, one.is_urgent); };

@@ -145,6 +145,7 @@ void Survey::ask_logs(const RoundPtr& round) {
   Figures& figures = round->figures;
   std::vector<WantedLog> logs;
   figures.buckets = buckets_in(context_.view);
+  figures.broken_buckets = broken_buckets_in(context_.view);
   figures.topics.reserve(context_.view.topics().size());
   for (const auto& [name, topic] : context_.view.topics()) {
     if (topic.phase != TopicPhase::live) continue;

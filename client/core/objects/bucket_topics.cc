@@ -8,7 +8,6 @@ namespace sluice::objects {
 
 namespace {
 
-constexpr const char* kLagSetting = "max.compaction.lag.ms";
 constexpr std::uint32_t kDataPartitions = 8;
 constexpr Millis kLongestTtl = std::chrono::years(1000);
 
@@ -32,7 +31,7 @@ TopicSpec topic_of(const BucketSpec& bucket, bool is_index) {
   TopicSpec topic{.name = is_index ? bucket_index_topic(bucket.name) : bucket_data_topic(bucket.name),
                   .partitions = is_index ? 1 : kDataPartitions,
                   .replication = bucket.replication,
-                  .settings = {{kLagSetting, "3600000"},  // tombstones are too small for the dirty ratio
+                  .settings = {{kBucketLagSetting, "3600000"},  // tombstones are too small for the dirty ratio
                                {"min.compaction.lag.ms", "0"},
                                {"segment.bytes", std::to_string((is_index ? 16 : 128) << 20)},
                                {"max.message.bytes", std::to_string((is_index ? 8 : 1) << 20)}},
@@ -43,6 +42,12 @@ TopicSpec topic_of(const BucketSpec& bucket, bool is_index) {
   topic.settings.push_back({kBucketTtlSetting, ttl_setting(bucket.limits.ttl.value_or(Millis(0)))});
   return topic;
 }
+
+bool has_records(const std::optional<TopicDescription>& topic) {
+  return topic && std::ranges::any_of(topic->partitions, [](const auto& one) { return one.size_bytes > 0; });
+}
+
+Error existing_bucket(std::string_view name) { return bucket_error(ErrorCode::topic_exists, name, "exists already"); }
 
 /// Both lists are ordered by name.
 std::vector<BucketInfo> buckets_among(const std::vector<TopicInfo>& topics, const std::vector<TopicUsage>& usages) {
@@ -101,15 +106,14 @@ void BucketTopics::find(const Done<Found>& done) const {
   const auto judge = [name = name_, done](Found found) {
     for (const Topic* const one : {&found.index, &found.data}) {
       if (!*one) continue;
-      // Any compacted topic may have such a name. A half-created bucket also has our other settings.
       const TopicInfo& topic = (*one)->topic;
-      if (suits_bucket(topic) && ((found.index && found.data) || !explicit_setting(topic, kLagSetting).empty()))
-        continue;
-      return done(
-          bucket_error(ErrorCode::name_taken, name,
-                       fmt::format("needs the topic '{}', which exists with other settings or partitions than a "
-                                   "bucket has; choose another name",
-                                   topic.name)));
+      if (suits_bucket(topic) && ((found.index && found.data) || was_made_for_bucket(topic))) continue;
+      return done(bucket_error(
+          ErrorCode::name_taken, name,
+          fmt::format("needs the topic '{}', which exists with other settings or partitions than a "
+                      "bucket has; {}",
+                      topic.name,
+                      was_made_for_bucket(topic) ? "`sluice status` names the remedy" : "choose another name")));
     }
     done(std::move(found));
   };
@@ -158,12 +162,25 @@ void BucketTopics::create(const BucketSpec& spec, const Done<BucketInfo>& done) 
   }));
 }
 
+/// The topic may only be newer than this client's knowledge. A dry run of its creation tells that for certain.
+void BucketTopics::refuse_lost_topic(TopicSpec topic, const Done<void>& done) const {
+  const Error lost =
+      bucket_error(ErrorCode::corrupt, name_,
+                   fmt::format("has lost its topic '{}'; run `sluice bucket delete {}`, and then create or restore it",
+                               topic.name, name_));
+  topic.validate_only = true;
+  create_topic(std::move(topic), false, or_fail(done, [name = name_, lost, done](bool is_missing) {
+                 done(is_missing ? lost : existing_bucket(name));
+               }));
+}
+
 /// The creator of the last topic wins a race, and its limits count.
 void BucketTopics::create_missing(const BucketSpec& spec, const Found& found, const Done<void>& done) const {
+  if (!found.index && has_records(found.data)) return refuse_lost_topic(topic_of(spec, true), done);
+  if (!found.data && has_records(found.index)) return refuse_lost_topic(topic_of(spec, false), done);
   const auto create_index = [*this, spec, had_index = found.index.has_value(), done](bool made_data) {
     create_topic(topic_of(spec, true), had_index, or_fail(done, [*this, spec, had_index, made_data, done](bool made) {
-                   if (!(had_index ? made_data : made))
-                     return done(bucket_error(ErrorCode::topic_exists, name_, "exists already"));
+                   if (!(had_index ? made_data : made)) return done(existing_bucket(name_));
                    made_data ? done({}) : alter(spec.limits, spec.validate_only, done);
                  }));
   };

@@ -2,6 +2,7 @@
 //
 // Invariants:
 // - The data is created first and deleted last. So an interrupted call leaves no row without its chunks.
+// - A topic with records gets no new partner. With a new index, a collection would remove all chunks.
 // - A topic that only has a bucket's name is never changed.
 // Thread safety: the loop's thread. Owner: each step has a copy.
 #pragma once
@@ -46,6 +47,7 @@ class BucketTopics {
   void find_topic(std::string topic, const Done<Topic>& done) const;
   /// Tells whether this call has created the topic.
   void create_topic(TopicSpec topic, bool exists, const Done<bool>& done) const;
+  void refuse_lost_topic(TopicSpec topic, const Done<void>& done) const;
   void create_missing(const BucketSpec& spec, const Found& found, const Done<void>& done) const;
   void delete_topic(std::string topic, const Done<void>& done) const;
   void alter(const BucketLimits& limits, bool validate_only, const Done<void>& done) const;

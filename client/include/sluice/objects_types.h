@@ -124,7 +124,7 @@ class Buckets {
   Buckets() = default;
 
   /// Creates a bucket, or completes a half-created one. Errors: topic_exists (the bucket exists), name_taken (other
-  /// topics have its names), invalid_argument, and those of Admin::create_topic().
+  /// topics have its names), corrupt (it has lost a topic), invalid_argument, and those of Admin::create_topic().
   sluice::Pending<BucketInfo> create(BucketSpec spec) const;
   /// Changes limits. Errors: unknown_topic, name_taken, invalid_argument.
   sluice::Pending<void> set(std::string name, BucketLimits limits, bool validate_only = false) const;

@@ -42,6 +42,17 @@ TEST_F(BucketTest, AHalfCreatedOneIsCompleted) {
   EXPECT_EQ(buckets_.list().get()->at(0).max_bytes, 5000U);
 }
 
+TEST_F(BucketTest, ALostTopicIsNotReplaced) {
+  for (const auto& lost : {kIndex, kData}) {
+    must(bucket_.put("a", kText));
+    must(admin_.delete_topic(lost));
+    EXPECT_EQ(outcome(buckets_.create({"b"})), "corrupt");
+    EXPECT_EQ(outcome(bucket_.put("b", kText)), "corrupt");
+    EXPECT_EQ(admin_.list_topics().get()->size(), 1U);
+    must(buckets_.remove("b"));
+  }
+}
+
 TEST_F(BucketTest, ForeignTopicsAreLeftAlone) {
   for (const bool compacted : {false, true}) {
     must(admin_.create_topic({.name = kData, .compacted = compacted}));

@@ -9,6 +9,7 @@ import { Advice, Meter, Notice } from "./page";
 const ROWS_AT_FIRST = 3;
 /** A box with several problems has this title behind their number. */
 const TITLES: Record<string, string> = {
+  bucket_broken: "buckets do not work",
   bucket_nearly_full: "buckets are nearly full",
   group_beyond_end: "groups have a position beyond the end",
   group_crash_loop: "groups are in a crash loop",
