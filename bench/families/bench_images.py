@@ -102,19 +102,16 @@ class Rows:
         settings = {"journal.capacity_bytes": "256MiB", "journal.file_bytes": "16MiB", "cluster.hand_back_ms": "86400000"}
         nodes = site.enter_context(bench_nodes.three(site.scratch, True, 1, settings))
         bench_nodes.command(nodes[0], "topic", "create", "bench", "--partitions", "1")
-        own, peer, blob = site.sluice(*nodes), site.docker_registry(), Blob(site.scratch / "blob", min(self.mib, 256))
-        alone_rate, _ = measure(Registry.push, own, blob)
-        figures = {own: self.figure("p99 of a producer beside a push, three nodes", "ms", "alone", 3),
-                   peer: self.figure(f"the same beside a push to {PEER}", "ms", "alone", None)}
-        rates: dict[Registry, list[float]] = {own: [], peer: []}
+        registry, blob = site.sluice(*nodes), Blob(site.scratch / "blob", min(self.mib, 256))
+        alone_rate, _ = measure(Registry.push, registry, blob)
+        figure, rates = self.figure("p99 of a producer beside a push, three nodes", "ms", "alone", 3), []
         for _ in range(self.rounds):
             alone = self.p99_ms(nodes[0])
-            for registry, figure in figures.items():
-                p99, rate = self.p99_beside(nodes[0], registry, blob)
-                figure.add(alone, p99)
-                rates[registry].append(rate)
+            p99, rate = self.p99_beside(nodes[0], registry, blob)
+            figure.add(alone, p99)
+            rates.append(rate)
         self.notes.append(f"The producer sends {RECORDS_A_SECOND} records of 1 KiB a second, and its 'peer' is its p99 alone. The push to three nodes "
-                          f"had {statistics.median(rates[own]):.0f} MB/s beside it, and {alone_rate:.0f} MB/s without it.")
+                          f"had {statistics.median(rates):.0f} MB/s beside it, and {alone_rate:.0f} MB/s without it.")
 
     def compaction(self, site: ImageSite) -> None:
         """The kernel counts the reads of the engine `threads`, but not those of io_uring."""
