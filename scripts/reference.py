@@ -24,6 +24,7 @@ METRICS = """# Metrics
 
 [Monitoring](../operate/monitoring.md) says how to get them, and which deserve an alert. A metric without a value is absent. Sum over
 the label `shard` for the node's total. Metrics with the label `partition` need `?partitions=1`, which is too large for every scrape.
+The gateway and its registry have [their own metrics](gateway.md#metrics).
 """
 VERBS = """# Verbs of the command line
 

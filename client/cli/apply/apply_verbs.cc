@@ -73,7 +73,7 @@ Command apply_verb(Session& session) {
   return with_apply_flags(
       session, false,
       {.name = "apply",
-       .summary = "make the broker match a file of topics, queues, buckets, rights, settings and routes",
+       .summary = "make the broker match a file of topics, queues, buckets, rights, settings and more",
        .details =
            {"The file has an `owner`, and the sections topics, queues, buckets, roles, users, settings, routes, "
             "webhooks and policies. Its words are those of the other verbs' flags. `sluice export` writes such a file.",

@@ -117,7 +117,7 @@ Command export_verb(Session& session) {
   for (const applying::Kind& kind : applying::kKinds) sections.emplace_back(kind.section);
   return {
       .name = "export",
-      .summary = "print the broker's topics, queues, buckets, rights, settings and routes as a file for `sluice apply`",
+      .summary = "print the broker's topics, queues, buckets, rights, settings and more as a file for `sluice apply`",
       .details = {"The file has the things of this owner and of nobody, as far as you may read them. It has no "
                   "secrets of users or webhooks, but settings may be passwords."},
       .flags = {{"--owner", "NAME", "the owner of the file", &given->owner},

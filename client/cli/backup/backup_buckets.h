@@ -3,6 +3,7 @@
 // A round copies a bucket's index until it has caught up, and then the data up to its end of that moment. Meanwhile
 // compaction may remove the chunks of an object that somebody has replaced or removed. Another round then copies the index
 // anew, and only the new data. So later rounds are short.
+// Owner: `sluice backup`.
 #pragma once
 
 #include "client/cli/backup/backup_copy.h"

@@ -2,7 +2,7 @@
 //
 // The data is copied after the index. So it also has later uploads, and may have the tombstones of objects that the index
 // still names. A restore leaves out both, and brings the bucket back as it was at the end of its index.
-// Thread safety: none for changes.
+// Thread safety: none for changes. Owners: `sluice backup` and `restore`.
 #pragma once
 
 #include <functional>

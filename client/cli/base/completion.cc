@@ -219,7 +219,7 @@ Command completion_verb(Session& session) {
   auto shell = std::make_shared<std::string>();
   Command verb;
   verb.name = "completion";
-  verb.summary = "write the script by which a shell completes verbs, flags and topics";
+  verb.summary = "write the script by which a shell completes verbs, flags and names";
   verb.details = {
       "The names of topics, groups, queues, buckets, objects, images, users, routes and webhooks are asked from the "
       "broker that the words typed "

@@ -1,4 +1,5 @@
 // `sluice image`: the parts that its verbs share. The verbs read the bucket `oci` themselves, and need no gateway.
+// Owner: the verb.
 #pragma once
 
 #include "client/cli/objects/objects.h"

@@ -1,4 +1,5 @@
 // The plan of `sluice image remove` and `prune`, for people and as JSON.
+// Owner: the verb.
 #pragma once
 
 #include "client/cli/images/images.h"

@@ -1,4 +1,5 @@
 // The names of buckets, objects, repositories and images, for the completion of shells.
+// Owner: the completion.
 #pragma once
 
 #include <sluice/client.h>

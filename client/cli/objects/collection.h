@@ -1,4 +1,5 @@
 // The flags and the report that `sluice object collect` and `sluice image collect` share.
+// Owner: the verb.
 #pragma once
 
 #include "client/cli/objects/objects.h"

@@ -1,4 +1,5 @@
 // `sluice bucket`, `object` and `image`: the parts that their verbs share.
+// Owner: the verb.
 #pragma once
 
 #include <sluice/objects.h>
