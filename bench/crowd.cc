@@ -80,10 +80,7 @@ class Crowd {
   void run() {
     for (Client& client : clients_) connect(client);
     if (repeats()) loop_.call_after(duration_, [this] { loop_.stop(); });
-    deadline_ = loop_.call_after(duration_ + kLimit, [this] {
-      fmt::print(stderr, "only {} clients are in after {:.0f} s\n", in_, seconds_of(kLimit));
-      std::exit(1);
-    });
+    expect_progress();
     loop_.set_turn_hook([this] {
       if (arrivals_.empty() || !loop_.at_rest()) return !arrivals_.empty();
       auto newest = std::move(arrivals_.back());
@@ -108,6 +105,14 @@ class Crowd {
   };
   bool repeats() const { return duration_ > Nanos(0); }
 
+  /// A slow machine gets a figure too. Only a run without progress fails.
+  void expect_progress() {
+    deadline_ = loop_.call_after(duration_ + kLimit, [this, before = in_] {
+      if (in_ > before) return expect_progress();
+      fmt::print(stderr, "only {} clients are in, and none has joined them for {:.0f} s\n", in_, seconds_of(kLimit));
+      std::exit(1);
+    });
+  }
   void connect(Client& client) {
     client.stream.reset();
     client.give_up = connect_tcp(loop_, "127.0.0.1", port_, [this, &client](auto stream) {
