@@ -73,17 +73,19 @@ TEST_F(RecordLoopTest, APartitionMovesBehindThePresentRecord) {
 }
 
 TEST_F(RecordLoopTest, ABacklogThatHasAllCreditDoesNotHoldUpOtherPartitions) {
-  for (int from = 0; from < 2'000; from += 100) publish(from, from + 100, 0);
+  publish(0, 100, 0);
   const Subscriber member = join(client_, {.credit_bytes = 10'000, .max_deliver_bytes = 1});
-  ASSERT_TRUE(soon([&](const auto&) { return member.statistics().bytes >= 10'000; }));
   auto backlog = member.records(30s);
   ASSERT_EQ(backlog.begin()->partition, 0);
+  const std::uint64_t held = member.statistics().bytes;
+  for (int from = 100; from < 2'000; from += 100) publish(from, from + 100, 0);
+  ASSERT_TRUE(soon([&](const auto&) { return member.statistics().bytes >= 10'000; }));
   for (int restart = 0; restart < 2; ++restart) {
     broker_.stop();
     const std::uint64_t before = member.statistics().bytes;
     broker_.start();
-    ASSERT_TRUE(soon([&](const auto&) { return member.statistics().bytes >= before + 5'000; }))
-        << "the backlog is fetched again";
+    ASSERT_TRUE(soon([&](const auto&) { return held + member.statistics().bytes - before >= 10'000; }))
+        << "a full queue is dropped, and is filled again";
   }
   publish(0, 1, 1);
   {
