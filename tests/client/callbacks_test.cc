@@ -1,5 +1,6 @@
 // A callback gets an error from calls that it must not make. It may drop every handle.
 #include <future>
+#include <latch>
 #include <thread>
 
 #include "tests/client/live_broker.h"
@@ -128,9 +129,11 @@ TEST_F(CallbacksTest, AllHandlesMayGoInOne) {
     std::optional<Client> client = broker_.client();
     std::optional<Producer> producer;
     bool last = false;
+    std::latch returned(1);
     ProducerOptions options;
     options.on_delivery = [&](const DeliveryReport&) {
       if (!last) return;
+      returned.wait();  // publish() uses the handle until then
       client.reset();
       producer.reset();
     };
@@ -138,6 +141,7 @@ TEST_F(CallbacksTest, AllHandlesMayGoInOne) {
     for (int i = 0; i < 20; ++i) ASSERT_TRUE(producer->publish("events", {.value = "x"}).get());
     last = true;
     auto published = producer->publish("events", {.value = "x"});
+    returned.count_down();
     EXPECT_TRUE(published.get());
     EXPECT_FALSE(client);
   }

@@ -133,7 +133,7 @@ TEST(FullDiskTest, ThatTheDiskIsFullIsLoggedAtOnceAndIsTheOutcome) {
   const Client client = broker.client(std::move(options));
   ASSERT_TRUE(client.admin().create_topic({.name = "events"}).get());
   ProducerOptions patient;
-  patient.delivery_timeout = 1s;
+  patient.delivery_timeout = 5s;  // the first refusal has to come within it
   const auto outcome = client.producer(std::move(patient)).publish("events", {.value = "x"}).get();
   ASSERT_FALSE(outcome);
   EXPECT_EQ(outcome.error().code, ErrorCode::no_space) << outcome.error().text();

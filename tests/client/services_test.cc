@@ -68,6 +68,8 @@ TEST_F(ServicesTest, RequestsFindAServiceThatComesBackWithTheNode) {
   need(service.serve({.subject = "echo"}, echo).get());
   for (int round = 0; round < 3; ++round) {
     broker_.stop();
+    // A request is not repeated if it goes out before its client has seen the end of the connection.
+    while (service.statistics().connections + other.statistics().connections != 0) std::this_thread::yield();
     auto own = service.request({.subject = "echo", .body = "own"}, 60s);
     auto others = other.request({.subject = "echo", .body = "others"}, 60s);
     broker_.start();

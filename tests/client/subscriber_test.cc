@@ -50,6 +50,8 @@ TEST_F(SubscriberTest, ATopicDeletedWhileTheConnectionWasLostIsReadAgainOnceItIs
   };
   Subscriber subscriber = need(client_.subscribe(std::move(options)).get());
   broker_.stop();
+  // A deletion is not repeated if it takes the old connection.
+  while (client_.statistics().connections != 0) std::this_thread::yield();
   broker_.start();
   need(client_.admin().delete_topic("away").get());
   ASSERT_EQ(gone.get_future().wait_for(30s), std::future_status::ready);

@@ -2,6 +2,7 @@
 import base64
 import json
 
+from broker import wait_until
 from cli import OnTerminal
 from gateway_verbs import GatewayVerbs
 from gateways import GatewayTest, GuardedGatewayTest
@@ -115,7 +116,7 @@ class Routes(GatewayVerbs, GatewayTest):
         self.put("route/o$(x)", "{}")
         self.put("webhook/hook", "{}")
         for words, offered in {"route set": "one\troute", "route rm --name sluice-gateway-b": "two\troute", "webhook secret": "hook\twebhook"}.items():
-            self.assertEqual(self.ok("__complete", "gateway", *words.split(), "").lines(), [offered])
+            self.assertEqual(wait_until(lambda: self.ok("__complete", "gateway", *words.split(), "").lines(), "a name"), [offered])
 
 
 class Rights(GatewayVerbs, GuardedGatewayTest):

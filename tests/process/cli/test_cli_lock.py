@@ -34,7 +34,7 @@ class Lock(ConfigTest):
         self.assertNotIn(b"job/.lock", self.ok("changes").out)
 
     def test_the_lock_of_a_killed_holder_ends_with_its_ttl(self):
-        first, fence = self.holder("--ttl", "2", "--kill-after", "0")
+        first, fence = self.holder("--ttl", "8", "--kill-after", "0")
         first.kill()
         self.assertGreater(int(self.ok("lock", "job", *FENCE).out), fence)
 
@@ -49,7 +49,7 @@ class Lock(ConfigTest):
         self.refused("session", "end", session, "--yes", says=["no session"])
 
     def test_the_processes_of_a_stopped_holder_end_before_another_one_runs(self):
-        first = self.start("lock", "job", "--ttl", "2", "--kill-after", "0.1", "--", "sh", "-c", "trap '' TERM; sleep 600 & echo $!; wait")
+        first = self.start("lock", "job", "--ttl", "8", "--kill-after", "0.1", "--", "sh", "-c", "trap '' TERM; sleep 600 & echo $!; wait")
         worker = int(first.stdout.readline())
         first.send_signal(signal.SIGSTOP)
         self.ok("lock", "job", *FENCE)

@@ -1,6 +1,7 @@
 """`sluice queue`, delayed jobs, and the notes about queues in other verbs. test_manual.py types the commands of the manual."""
 import time
 
+from broker import wait_until
 from cli import OnTerminal
 from job_queue import WORK, QueueTest
 
@@ -95,7 +96,7 @@ class Verbs(QueueTest):
         self.assertEqual(self.ok("topic", "describe", "mail", "--output", "json").json()["queues"], ["idle", "mailer"])
         self.assertIn("'idle', 'mailer'. Their done jobs would run again", self.ok("backup", str(self.scratch / "all")).err)
         self.assertNotIn("mailer", self.ok("backup", str(self.scratch / "sms"), self.topic("sms")).err)
-        self.assertEqual(self.ok("__complete", "queue", "peek", "m").lines(), ["mailer\tqueue"])
+        self.assertEqual(wait_until(lambda: self.ok("__complete", "queue", "peek", "m").lines(), "a name"), ["mailer\tqueue"])
         self.assertEqual(self.ok("group", "list", "--output", "json").json(), [])
         self.ok("topic", "trim", "mail", "--before", "2", "--yes")
         self.await_counts(ready=1, lost=2)

@@ -281,10 +281,11 @@ class Places(CliTest):
     def test_following_ends_at_its_time(self):
         """One partition has a record of that time. The others never get one."""
         self.topic("three", "--partitions", "3")
+        self.ok("produce", "three", "--partition", "1", given=b"before\n")
         until_ms = int(time.time() * 1000) + 3000
         reader = self.start("consume", "three", "--follow", "--to", f"@{until_ms}")
         self.ok("produce", "three", "--partition", "1", "--format", "json",
-                given=b'{"value": "before"}\n{"value": "at", "timestamp_ms": %d}\n{"value": "behind"}\n' % until_ms)
+                given=b'{"value": "at", "timestamp_ms": %d}\n{"value": "behind"}\n' % until_ms)
         self.assertEqual((reader.stdout.read(), reader.wait(60)), (b"before\n", 0))
         self.assertGreaterEqual(time.time() * 1000, until_ms)
 
@@ -495,7 +496,7 @@ class UnderWay(CliTest):
         self.assertEqual(self.ok("consume", "prices").out, b"x\n")
 
     def test_a_topic_that_is_deleted_under_them(self):
-        writer = self.start("produce", "orders", "--timeout", "2", stdin=subprocess.PIPE)
+        writer = self.start("produce", "orders", "--timeout", "6", stdin=subprocess.PIPE)
         writer.stdin.write(b"x\n")
         writer.stdin.flush()
         wait_until(lambda: self.end_offset() == 1, "what was written")

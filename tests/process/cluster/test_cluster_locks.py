@@ -38,14 +38,14 @@ class ClusterLocks(NodesTest):
         leads = [node.address for node in nodes].index(apis[0].get("/v1/status/leader").json())
         self.node = nodes[leads]
         stays, vanishes = (self.start("lock", name, "--ttl", ttl, "--kill-after", "0", "--", "sh", "-c", "echo; read line", stdin=subprocess.PIPE)
-                           for name, ttl in (("stays", "1h"), ("vanishes", "2s")))
+                           for name, ttl in (("stays", "1h"), ("vanishes", "8s")))
         self.assertEqual([stays.stdout.readline(), vanishes.stdout.readline()], [b"\n", b"\n"])
         killed = time.monotonic()
         self.node.kill()
         vanishes.kill()
         api = apis[leads - 1]
         wait_until(lambda: pair(api, "vanishes/.lock") is None, "the new leader ends the session")
-        self.assertGreater(time.monotonic() - killed, 2)
+        self.assertGreater(time.monotonic() - killed, 8)
         self.assertEqual((renew(api, winner).status, pair(api, "leader")["Session"], api.put(f"barred?acquire={winner}")), (200, winner, False))
         self.assertIn("Session", pair(api, "stays/.lock"))
         stays.communicate(b"\n", LIMIT_S)

@@ -9,12 +9,19 @@ class Limits(GuardedGatewayTest):
     def test_gateways_share_a_limit(self):
         self.route("rare", check=True, limits=["1/m"])
         one, other = self.gateway(), self.gateway()
-        addresses = [f"127.0.1.{nth}" for nth in range(1, 255)]
-        self.assertEqual({one.get("/rare", source=address).status for address in addresses}, {204})
-        refused = one.get("/rare", source=addresses[-1], X_Forwarded_For="192.0.2.1")
+        self.assertEqual([one.get("/rare", source=address).status for address in ("127.0.0.2", "127.0.0.3")], [204, 204])
+        refused = one.get("/rare", source="127.0.0.3", X_Forwarded_For="192.0.2.1")
         self.assertEqual(refused.refusal, (429, "rate_limited"))
         self.assertIn(int(refused.headers["Retry-After"]), range(1, 61))
-        wait_until(lambda: other.get("/rare", source=addresses.pop()).status == 429, "the other gateway has heard of the calls")
+        addresses = []
+
+        def has_heard():
+            """A count that is a second late is dropped, so new callers keep coming. Each calls the other gateway 50 turns later."""
+            addresses.append(f"127.1.{len(addresses) // 250}.{len(addresses) % 250 + 1}")
+            self.assertEqual(one.get("/rare", source=addresses[-1]).status, 204)
+            return len(addresses) > 50 and other.get("/rare", source=addresses[-51]).status == 429
+
+        wait_until(has_heard, "the other gateway has heard of the calls")
 
     def test_a_quota_counts_the_served_calls_of_all_runs(self):
         acme, gold = self.user("acme --role partner"), self.user("big --role partner --role gold")

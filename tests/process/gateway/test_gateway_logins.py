@@ -128,7 +128,7 @@ class Credentials(LoginsTest):
     def test_a_cut_off_gateway_stops_trusting(self):
         self.route("open", check=True)
         self.gateway("--trust-stale", "1s")
-        self.assertEqual(self.who(X_Api_Key=self.acme), "User:acme")
+        wait_until(lambda: self.who(X_Api_Key=self.acme) == "User:acme", "logins work")
         self.node.kill()
         wait_until(lambda: self.who(X_Api_Key=self.acme) == (503, "logins_unavailable"), "logins end")
         self.assertEqual(self.who("/open", X_Api_Key=self.acme), "User:ANONYMOUS")
