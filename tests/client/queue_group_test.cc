@@ -114,8 +114,7 @@ TEST_F(QueueGroupTest, AMemberThatIsCutOffGivesBackWhatWasNotPolled) {
   Producer producer = client_.producer();
   for (int i = 0; i < 10; ++i) need(producer.publish("jobs", {.value = std::to_string(i)}).get());
   std::multiset<int> done;
-  // A poll() may leave a further delivery claimed, which a dead member does not give back.
-  for (const Record& record : need(dies.next(30s).get())) done.insert(std::stoi(std::string(*record.value)));
+  for (const Record& record : need(dies.poll(30s))) done.insert(std::stoi(std::string(*record.value)));
   ASSERT_FALSE(done.empty());
   proxy_.cut_all();
   done.merge(work({stays}, 10 - done.size()));

@@ -21,13 +21,14 @@ std::optional<Error> Poller::why_ended() const {
 }
 
 void Poller::offer() {
-  bool polled = false;
+  bool needs_claim = false;
   {
     const MutexLock lock(inbox_.mutex);
-    polled = polls_waiting_ > 0;
-    if (polled) inbox_.changed.notify_all();
+    // After the unlock, the poll may return with the claimed records. A further claim would then be for nobody.
+    needs_claim = polls_waiting_ > 0 && !has_claimed();
+    if (polls_waiting_ > 0) inbox_.changed.notify_all();
   }
-  if (!waiting_) return polled ? claims_.claim() : void();
+  if (!waiting_) return needs_claim ? claims_.claim() : void();
   if (!wanted_()) return void(stop_waiting());
   if (HeldPtr held = take(Use::batch)) return stop_waiting()(batch_of(std::move(held)));
   claims_.claim();
@@ -84,7 +85,7 @@ Result<Poller::HeldPtr> Poller::poll(Use use, std::chrono::milliseconds timeout)
     if (auto ended = why_ended()) return std::move(*ended);
     // Records are here, and only the node's answer to the CLAIM is missing. So a short wait beyond the deadline pays.
     const bool claims = claims_.under_way() && (use == Use::batch || timeout.count() > 0);
-    if (claims) claims_.post_claim();
+    if (claims && !has_claimed()) claims_.post_claim();
     if (std::chrono::steady_clock::now() >= (claims && !core_.runtime->here() ? deadline + kClaimTime : deadline))
       return HeldPtr();
     if (core_.runtime->here()) return sluice_detail::would_deadlock();
