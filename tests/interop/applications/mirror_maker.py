@@ -97,7 +97,7 @@ class Move:
             for partition, end in ends:
                 line = rf'"partition":{partition},"topic":"{topic}".*"offset":{int(end) - 1}\}}'
                 site.until(lambda: re.search(line, site.shell(copied)), f"MirrorMaker has copied {topic}/{partition}")
-        site.until(lambda: re.search(r"(?m)^lag +0 records", site.shell(new_group)), "the group has no lag in Sluice")
+        site.until(lambda: re.search(r"(?m)^lag +0 records", site.shell(f"{new_group.strip()} || true")), "the group has no lag in Sluice")
         site.kill("application")
         site.kill("kafka")
 

@@ -3,7 +3,7 @@ import sys
 
 import faust
 
-app = faust.App("faust", broker=[f"kafka://{address}" for address in sys.argv[1].split(",")], datadir="state", web_enabled=False,
+app = faust.App("faust", broker=[f"kafka://{address}" for address in sys.argv[1].split(",")], datadir="state",
                 topic_partitions=2, broker_session_timeout=10, broker_heartbeat_interval=1, broker_commit_interval=1, stream_recovery_delay=0)
 # Faust empties its queues at the end of a recovery, after it has begun to fetch. That can drop input.
 app.flow_control.clear = lambda: None
@@ -22,5 +22,5 @@ async def count(orders):
         await stored
 
 
-sys.argv[1:] = ["worker", "--loglevel=warn"]
+sys.argv[1:] = ["worker", "--without-web", "--loglevel=warn"]
 app.main()
