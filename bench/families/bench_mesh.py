@@ -17,6 +17,7 @@ from bench_mesh_calls import Answer, Caller, Load
 from bench_mesh_site import Agent, MeshSite, envoy_version
 
 ROWS = ["failures", "changes", "rate", "memory", "build"]
+WARM_UP_S = 5  # no call ends before the handshakes of all connections
 EVERY_S = 0.1
 WATCHERS_AN_ENVOY = 4
 PARTS = {"command line": r"client/cli/.*(mesh|polic)", "library": r"client/core/.*(mesh|/identity)",
@@ -112,16 +113,16 @@ class Rows:
         peers = {"TLS alone": site.pair_by_hand(shop, orders, port, False), "TLS and RBAC": site.pair_by_hand(shop, orders, port, True)}
         pairs = [peers["TLS alone"], shop, peers["TLS and RBAC"]]
 
-        def rates(order: list[Server]) -> dict[Server, float]:
+        def rates(order: list[Server], seconds: float) -> dict[Server, float]:
             means = dict.fromkeys(order, 0.0)
             for pair in order:
                 await_forwarding(pair, "/")
                 with wrk(pair, "/") as load:
-                    time.sleep(self.seconds / 2)
+                    time.sleep(seconds)
                 means[pair] += load["requests"] / load["seconds"] / order.count(pair)
             return means
-        rates(pairs)  # it only warms up
-        rounds = [rates(pairs + pairs[::-1]) for _ in range(self.rounds)]
+        rates(pairs, WARM_UP_S)
+        rounds = [rates(pairs + pairs[::-1], self.seconds / 2) for _ in range(self.rounds)]
         for name, peer in peers.items():
             self.figures.append(Figure("mesh", f"two Envoys, against {name}", "calls/s", name, 0.95, True, 0, [(one[peer], one[shop]) for one in rounds]))
         self.notes.append(f"wrk gets 1 KiB over {CONNECTIONS} connections, for {self.seconds:g} s a round and pair. Both Envoys share one core.")
@@ -130,7 +131,7 @@ class Rows:
         site.await_up(site.agent("orders", port=site.program_port()))
         plain, agent = site.instance("shop", "1", mode=""), site.instance("fleet", "1", calls="orders")
         with wrk(agent, "/"):
-            time.sleep(self.seconds / 2)
+            time.sleep(WARM_UP_S)
         for kind, name, bound in (("Rss", "resident", 5), ("Anonymous", "anonymous", None)):
             self.add(f"added to the {name} memory of `service run`", "MiB", bound, memory_mib(agent, kind) - memory_mib(plain, kind))
         self.notes.append(f"`service run` has {memory_mib(plain, 'Rss'):.1f} MiB without --mesh. The agent's figures leave out its Envoy.")
