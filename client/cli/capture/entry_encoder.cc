@@ -69,7 +69,7 @@ void add_json_value(pbf_writer& message, otlp::Field field, JsonElement json, in
   for (const auto member : members) add_json_attribute(list, otlp::kElements, member.key, member.value, depth + 1);
 }
 
-bool is_one_of(std::string_view key, std::initializer_list<std::string_view> names) {
+bool is_named(std::string_view key, std::initializer_list<std::string_view> names) {
   return find_word(names, key) != names.end();
 }
 
@@ -95,15 +95,15 @@ int add_json_members(pbf_writer& line, simdjson::dom::object members) {
     const std::string_view text = json.is_string() ? json.get_string().value_unsafe() : "";
     bool is_taken = false;
     if (severity == 0 &&
-        is_one_of(key, {"level", "severity", "levelname", "level_name", "@l", "log.level", "loglevel", "lvl"})) {
+        is_named(key, {"level", "severity", "levelname", "level_name", "@l", "log.level", "loglevel", "lvl"})) {
       severity = severity_in_json(json);
       is_taken = severity != 0;
-    } else if (!has_body && is_one_of(key, {"msg", "message", "@m"})) {
+    } else if (!has_body && is_named(key, {"msg", "message", "@m"})) {
       add_json_value(line, otlp::line::kBody, json, 0);
       is_taken = has_body = true;
-    } else if (!has_trace && is_one_of(key, {"trace_id", "traceid", "trace.id", "oteltraceid"})) {
+    } else if (!has_trace && is_named(key, {"trace_id", "traceid", "trace.id", "oteltraceid"})) {
       is_taken = has_trace = add_id(line, otlp::line::kTrace, text, kTraceIdDigits);
-    } else if (!has_span && is_one_of(key, {"span_id", "spanid", "span.id", "otelspanid"})) {
+    } else if (!has_span && is_named(key, {"span_id", "spanid", "span.id", "otelspanid"})) {
       is_taken = has_span = add_id(line, otlp::line::kSpan, text, kSpanIdDigits);
     }
     if (!is_taken) add_json_attribute(line, otlp::line::kAttributes, key, json, 0);

@@ -105,7 +105,7 @@ std::string disk_text(const std::optional<DiskRoom>& disk) {
   return fmt::format("{} of {} free", size_text(disk->free_bytes), size_text(disk->total_bytes));
 }
 
-std::string facts_text(const BrokerStatus& status) {
+std::string broker_facts(const BrokerStatus& status) {
   std::string text;
   const auto line = [&](std::string_view name, std::string_view value) {
     text += fmt::format("{:<12} {}\n", name, value);
@@ -137,7 +137,7 @@ std::string as_text(const ToldStatus& told) {
                "This broker is older than `sluice status`: it does not tell how it stands. Upgrade it, or read its "
                "metrics (--metrics-listen).",
                0, kReportColumns);
-  text += fmt::format(", up for {}\n", uptime_text(told.status->uptime)) + facts_text(*told.status);
+  text += fmt::format(", up for {}\n", uptime_text(told.status->uptime)) + broker_facts(*told.status);
   if (is_spread(told.nodes)) text += fmt::format("balance      {}\n", progress_of(told.nodes));
   if (told.telemetry_budget_bytes != 0)
     text += fmt::format("telemetry    {} of {} used\n", size_text(told.telemetry_bytes),
