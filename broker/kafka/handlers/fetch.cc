@@ -69,7 +69,8 @@ bool same_topic(const TopicRef& a, const TopicRef& b) { return &a == &b || (a.id
 kafka::FetchResponse to_reply(const FetchPlan& plan, Isolation isolation, std::vector<FetchPartResult> results,
                               KafkaCall& call) {
   CHECK(results.size() == plan.parts.size(), "one result a part");
-  if (!results.empty() && call.take_outdated_nodes()) {
+  const bool needs_metadata = !results.empty() && call.take_outdated_nodes();
+  if (needs_metadata) {
     results.front() = {};  // librdkafka overlooks an error if it has reached the high watermark
     results.front().error = Error{Errc::not_leader, "the cluster has new nodes"};
   }
@@ -86,7 +87,7 @@ kafka::FetchResponse to_reply(const FetchPlan& plan, Isolation isolation, std::v
     if (isolation == Isolation::read_committed) entry.aborted_transactions = aborted_among(results[nth]);
     fill_in(entry, std::move(results[nth]), call);
     if (!reply.lists(entry)) continue;
-    if (entry.error_code != ErrorCode::none) {
+    if (entry.error_code != ErrorCode::none && !needs_metadata) {  // with a hint, the client would ask for none
       entry.current_leader = hints.hint(*part.topic, entry.partition_index, entry.error_code);
     }
     if (last_topic == nullptr || !same_topic(*part.topic, *last_topic)) {

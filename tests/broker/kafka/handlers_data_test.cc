@@ -374,6 +374,17 @@ TEST_F(DataHandlers, FetchErrorsNameTheLeader) {
   }
 }
 
+TEST_F(DataHandlers, TheFetchAfterAGrowthNamesNoLeader) {
+  broker_.add_node(2, "broker-2.test", 9093);
+  const TopicInfo topic = broker_.add_topic("orders", 1, 2);
+  settle();
+  ASSERT_TRUE(server_->tell_growth());
+  const auto response = fetched(16, fetch_of("orders", topic.id), {});
+  const auto& entry = response.responses.at(0).partitions.at(0);
+  EXPECT_EQ(entry.error_code, ErrorCode::not_leader_or_follower);
+  EXPECT_EQ(entry.current_leader.leader_id, NodeId(-1)) << "the client would not ask for the new nodes";
+}
+
 TEST_F(DataHandlers, ListOffsetsInEveryVersion) {
   struct Case {
     std::int64_t timestamp;
