@@ -209,7 +209,10 @@ std::uint64_t RecordFilter::without_json() const { return conditions_ ? conditio
 bool RecordFilter::matches(const RecordView& record) {
   not_searched_ = {};
   const auto has_text = [this](const std::optional<ByteSpan>& bytes) {
-    if (bytes && any_case_) return re2::RE2::PartialMatch({as_text(*bytes).data(), bytes->size()}, *any_case_);
+    if (bytes && any_case_) {
+      const std::string_view text = as_text(*bytes);
+      return re2::RE2::PartialMatch({text.data(), text.size()}, *any_case_);
+    }
     return bytes && std::ranges::any_of(texts_, [&](const std::string& text) {
              return bytes->size() >= text.size() &&
                     ::memmem(bytes->data(), bytes->size(), text.data(), text.size()) != nullptr;
