@@ -304,7 +304,9 @@ void Connection::close(const Error& why) {
   if (closed_) return;
   closed_ = true;
   --statistics_.connections;
-  stream_->close();
+  // Another thread may drop the last reference to a closed connection, so the stream ends here.
+  writing_ = false;
+  std::exchange(stream_, nullptr)->close();
   if (idle_timer_ != 0) runtime_.clock().cancel(idle_timer_);
   if (renewal_timer_ != 0) runtime_.clock().cancel(renewal_timer_);
   for (auto& [id, listener] : std::exchange(listeners_, {}))

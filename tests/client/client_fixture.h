@@ -6,6 +6,7 @@
 #include <chrono>
 #include <string>
 #include <utility>
+#include <thread>
 #include <vector>
 
 #include "tests/client/live_broker.h"
@@ -34,6 +35,15 @@ inline std::vector<std::string> read(Subscriber& subscriber, std::size_t count) 
     for (const Record& record : *batch) values.emplace_back(record.value.value_or("(none)"));
   }
   return values;
+}
+
+inline bool loses_its_connections(const Client& client) {
+  const auto limit = std::chrono::steady_clock::now() + std::chrono::seconds(30);
+  while (client.statistics().connections != 0) {
+    if (std::chrono::steady_clock::now() > limit) return false;
+    std::this_thread::yield();
+  }
+  return true;
 }
 
 class ClientTest : public ::testing::Test {

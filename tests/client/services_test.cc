@@ -69,7 +69,7 @@ TEST_F(ServicesTest, RequestsFindAServiceThatComesBackWithTheNode) {
   for (int round = 0; round < 3; ++round) {
     broker_.stop();
     // A request is not repeated if it goes out before its client has seen the end of the connection.
-    while (service.statistics().connections + other.statistics().connections != 0) std::this_thread::yield();
+    ASSERT_TRUE(loses_its_connections(service) && loses_its_connections(other));
     auto own = service.request({.subject = "echo", .body = "own"}, 60s);
     auto others = other.request({.subject = "echo", .body = "others"}, 60s);
     broker_.start();

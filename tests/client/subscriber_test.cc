@@ -51,13 +51,28 @@ TEST_F(SubscriberTest, ATopicDeletedWhileTheConnectionWasLostIsReadAgainOnceItIs
   Subscriber subscriber = need(client_.subscribe(std::move(options)).get());
   broker_.stop();
   // A deletion is not repeated if it takes the old connection.
-  while (client_.statistics().connections != 0) std::this_thread::yield();
+  ASSERT_TRUE(loses_its_connections(client_));
   broker_.start();
   need(client_.admin().delete_topic("away").get());
   ASSERT_EQ(gone.get_future().wait_for(30s), std::future_status::ready);
   need(client_.admin().create_topic({.name = "away"}).get());
   need(client_.producer().publish("away", {.value = "back"}).get());
   EXPECT_EQ(read(subscriber, 1), std::vector<std::string>{"back"});
+}
+
+TEST_F(SubscriberTest, AFailedSubscriberLeavesItsConnection) {
+  need(client_.admin().create_topic({.name = "events"}).get());
+  auto kept = std::make_shared<std::promise<void>>();
+  const std::future<void> destroyed = kept->get_future();
+  {
+    SubscribeOptions options;
+    options.partitions = {{{"events", 0}, Position::start()}};
+    options.on_notice = [kept = std::move(kept)](const SubscriptionNotice&) {};
+    Subscriber subscriber = need(client_.subscribe(std::move(options)).get());
+    need(client_.admin().delete_topic("events").get());
+    ASSERT_FALSE(subscriber.poll(30s));
+  }
+  EXPECT_EQ(destroyed.wait_for(20s), std::future_status::ready);
 }
 
 TEST_F(SubscriberTest, PartitionsThatAreDeletedEndIt) {

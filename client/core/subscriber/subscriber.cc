@@ -156,7 +156,8 @@ void Subscriber::Impl::open() {
   back_to_leave_ = !closing_.empty();
 }
 
-void Subscriber::Impl::reopen(Nanos pause) {
+/// Tells the nodes, and does not wait for their answers.
+void Subscriber::Impl::leave_sessions() {
   opening_ = false;
   by_handle_.clear();
   for (const auto& [name, part] : inbox_.parts()) part->handle = 0;
@@ -167,6 +168,10 @@ void Subscriber::Impl::reopen(Nanos pause) {
     sessions_.send(unsubscribe);
     sessions_.drop();
   }
+}
+
+void Subscriber::Impl::reopen(Nanos pause) {
+  leave_sessions();
   if (reopen_timer_ != 0) return;
   reopen_timer_ = core->runtime->clock().call_after(pause, [self = shared_from_this()] {
     self->reopen_timer_ = 0;
@@ -310,11 +315,8 @@ void Subscriber::Impl::event(const pb::SubscriptionEvent& told) {
     notice({.kind = SubscriptionNotice::Kind::gone, .partition = part->name, .why = why});
     if (why.code == ErrorCode::unauthorized) denied[part->name.topic] = why;
   }
-  for (const auto& [topic, why] : denied) {
-    if (continue_without(topic, why)) continue;
-    end(why);
-    return reopen(Nanos(0));  // only unsubscribes
-  }
+  for (const auto& [topic, why] : denied)
+    if (!continue_without(topic, why)) return end(why);
   if (moved) {
     core->cluster.refresh_layout();
     reopen(kLeastPause);

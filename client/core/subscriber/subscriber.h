@@ -104,6 +104,7 @@ struct Subscriber::Impl final : ClusterObserver,
   void started(Result<void> outcome) override;
   void open();
   void reopen(Nanos pause) override;
+  void leave_sessions();
   void drop_sessions();
   void give_back(native::pb::Unsubscribe* also_claimed);
   void subscribed(const native::pb::Subscribed& told) override;

@@ -31,6 +31,8 @@ void Subscriber::Impl::end(Error why) {
   offer();
   // Nobody reads the partitions of a member that has ended.
   if (group_) group_->leave_group();
+  // Nobody closes a subscriber that has failed. Its queue group would go on giving it records.
+  if (why.code != ErrorCode::closed && closing_.empty()) leave_sessions();
 }
 
 void Subscriber::Impl::leave() {
