@@ -15,9 +15,11 @@ bool is_anywhere_before(const Offsets& position, const Offsets& other) {
 }
 
 /// Returns the reason why a stream can't resume at this position; empty: it can.
-std::string_view gap_at(const StreamPosition& position, const TopicBounds& bounds) {
+std::string_view gap_at(const StreamPosition& position, const TopicBounds& bounds, const Ring* ring) {
   if (position.topic_id != bounds.id) return "other_topic";
-  if (position.offsets.size() > bounds.end.size() || is_anywhere_before(bounds.end, position.offsets))
+  // The bounds may come from a node that is cut off, or from before the topic grew.
+  const bool was_read = ring != nullptr && !ring->is_ahead(position.offsets);
+  if (!was_read && (position.offsets.size() > bounds.end.size() || is_anywhere_before(bounds.end, position.offsets)))
     return "beyond_end";
   return is_anywhere_before(position.offsets, bounds.start) ? "deleted" : "";
 }
@@ -131,7 +133,7 @@ void EventStream::begin_catch_up() {
 void EventStream::on_bounds(const TopicBounds& bounds) {
   if (feed_.ring() != nullptr && bounds.id != feed_.bounds().id) feed_.restart({ErrorCode::offset_out_of_range});
   if (std::exchange(since_, std::nullopt)) position_ = {bounds.id, bounds.at_time};
-  gap_ = gap_at(position_, bounds);
+  gap_ = gap_at(position_, bounds, feed_.ring());
   if (!is_told_ && is_anywhere_before(position_.offsets, bounds.at_time)) replay_start_ = bounds.at_time;
   is_checked_ = true;
   if (gap_.empty() && feed_.ring() != nullptr && needs_catch_up())

@@ -43,6 +43,8 @@ TEST_F(GatewaySimulation, OutlivesACrashingNodeUnderEverySeed) {
 
 TEST_F(GatewaySimulation, OutlivesFailoversUnderEverySeed) { run_with(3, {}); }
 
+TEST_F(GatewaySimulation, OutdatedBoundsOfATopicMakeNoGap) { EXPECT_EQ(GatewayWorld(460, 3).run(), ""); }
+
 TEST_F(GatewaySimulation, IsTheSameForTheSameSeed) {
   run_twice([](std::uint64_t seed) { return GatewayWorld(seed, seed % 2 == 0 ? 3 : 1); });
 }
