@@ -63,9 +63,11 @@ void Subscriber::Impl::unsubscribe(UniqueFunction<void()> done, std::chrono::mil
   closing_.push_back(std::move(done));
   if (closing_.size() == 1) {
     const bool open = sessions_.ready();
+    // The SUBSCRIBE under way gives records back. It may still wait for a leader, so the member leaves after its answer.
+    back_to_leave_ = open && opening_ && claims_.owes_claimed();
     pb::Unsubscribe unsubscribe;
     give_back(&unsubscribe);
-    sessions_.send(unsubscribe);
+    if (!back_to_leave_) sessions_.send(unsubscribe);
     end(make_error(ErrorCode::closed, "the subscriber was closed"));
     if (!open && !claims_.owes_claimed()) return closed();
     if (!open) cluster_changed();  // subscribes once more, to give records back

@@ -130,6 +130,10 @@ TEST_F(ClientSimulation, OutlivesFailingNodesUnderEverySeed) {
   EXPECT_GE(chores, count / 100 * 300);
 }
 
+TEST_F(ClientSimulation, AMemberThatClosesDuringAnElectionGivesItsClaimBack) {
+  EXPECT_EQ(failover_world_of(257).run(), "");
+}
+
 TEST_F(ClientSimulation, IsTheSameForTheSameSeedWhileNodesFail) { run_twice(failover_world_of); }
 
 }  // namespace
