@@ -5,6 +5,7 @@
 #include <limits>
 #include <utility>
 
+#include "broker/api/table_api.h"
 #include "broker/api/topic_api.h"
 #include "broker/native/handlers.h"
 #include "protocol/native/topics.pb.h"
@@ -146,7 +147,8 @@ void handle_grow_topic(NativeCallPtr call) {
                               });
 }
 
-void handle_describe_topic(NativeCallPtr call) {
+/// A node that lags does not know a new topic. So it catches up before it denies one.
+static void describe_topic(NativeCallPtr call, bool has_caught_up) {
   const auto asked = call->parse<native::pb::DescribeTopic>();
   if (!asked) return;
   const auto ref = topic_ref(asked->name(), asked->topic_id());
@@ -159,6 +161,12 @@ void handle_describe_topic(NativeCallPtr call) {
     return call->fail(Errc::topic_unauthorized, "the caller may not describe the topic with this id");
   }
   if (topic == nullptr || topic->phase != TopicPhase::live) {
+    if (!has_caught_up && cluster.node_rows().size() > 1) {
+      TableApi& rows = call->broker().rows();
+      return rows.catch_up([call = std::move(call)](const Result<void>& newest) mutable {
+        newest ? describe_topic(std::move(call), true) : call->fail(newest.error());
+      });
+    }
     if (ref->name.empty()) return call->fail(Errc::unknown_topic_id, "there is no topic with id " + ref->id.hex());
     return call->fail(Error{Errc::unknown_topic, fmt::format("there is no topic '{}'", ref->name)}, ref->name);
   }
@@ -175,5 +183,7 @@ void handle_describe_topic(NativeCallPtr call) {
       [call = std::move(call), topic = std::make_shared<TopicInfo>(*topic)](
           std::vector<PartitionDescription> partitions) { describe(*call, *topic, partitions); });
 }
+
+void handle_describe_topic(NativeCallPtr call) { describe_topic(std::move(call), false); }
 
 }  // namespace sluice::broker

@@ -46,6 +46,8 @@ TEST_F(ObjectSimulation, OutlivesACrashingNodeUnderEverySeed) { run_with(1); }
 
 TEST_F(ObjectClusterSimulation, OutlivesFailoversUnderEverySeed) { run_with(3); }
 
+TEST_F(ObjectClusterSimulation, ANodeThatLagsDoesNotDenyANewBucket) { EXPECT_EQ(ObjectWorld(497, 3).run(), ""); }
+
 TEST_F(ObjectSimulation, IsTheSameForTheSameSeed) {
   run_twice([](std::uint64_t seed) { return ObjectWorld(seed, seed % 2 == 0 ? 3 : 1); });
 }
