@@ -5,8 +5,8 @@
 
 #include <chrono>
 #include <string>
-#include <utility>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include "tests/client/live_broker.h"
