@@ -20,9 +20,9 @@
 #include <iterator>
 
 #include "bench/kafka_client.h"
-#include "broker/net/tcp.h"
-#include "broker/net/tls.h"
 #include "protocol/native/kinds.h"
+#include "protocol/transport/net/tcp.h"
+#include "protocol/transport/net/tls.h"
 
 namespace {
 

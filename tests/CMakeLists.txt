@@ -7,7 +7,7 @@ file(GLOB_RECURSE folders RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS
 list(SORT folders)
 foreach(file ${folders})
   get_filename_component(folder ${file} DIRECTORY)
-  if(SLUICE_BROKER OR folder MATCHES "^(main|protocol|storage|sim/clock|sim/disk)")
+  if(SLUICE_BROKER OR folder MATCHES "^(main|protocol/(base|kafka|native)|storage|sim/clock|sim/disk)")
     add_subdirectory(${folder})
   endif()
 endforeach()

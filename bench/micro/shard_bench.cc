@@ -5,8 +5,8 @@
 #include "bench/micro/batches.h"
 #include "bench/micro/null_disk.h"
 #include "broker/core/partition_snapshot.h"
-#include "broker/net/event_loop.h"
 #include "broker/shard/shard.h"
+#include "protocol/transport/net/event_loop.h"
 
 namespace sluice::bench {
 namespace {

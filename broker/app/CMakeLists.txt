@@ -1,7 +1,5 @@
-# The gateway shares the log and the limits of a process.
-sluice_library(sluice_process FILES process DEPENDS sluice_base)
 # The node is a library, so that tests can build whole nodes from their own seams.
-sluice_library(sluice_app PCH service EXCLUDE main.cc program.cc process
+sluice_library(sluice_app PCH service EXCLUDE main.cc program.cc
   DEPENDS sluice_peer sluice_kafka_listener sluice_native_listener sluice_http_api sluice_console tomlplusplus::tomlplusplus
           sluice_process PkgConfig::PROMETHEUS
   PLAIN "settings directory")

@@ -4,8 +4,8 @@
 
 #include <utility>
 
-#include "broker/net/tls.h"
-#include "broker/web/fetch.h"
+#include "protocol/transport/net/tls.h"
+#include "protocol/transport/web/fetch.h"
 
 namespace sluice::broker {
 namespace {

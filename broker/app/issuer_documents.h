@@ -2,8 +2,8 @@
 // Thread safety: the loop's thread. Owner: KeyFetcher.
 #pragma once
 
-#include "broker/net/event_loop.h"
 #include "broker/service/access/key_fetcher.h"
+#include "protocol/transport/net/event_loop.h"
 
 namespace sluice::broker {
 

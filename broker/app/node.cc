@@ -17,14 +17,14 @@
 #include "broker/app/directory/journal_directory.h"
 #include "broker/app/node_certificates.h"
 #include "broker/app/node_thread.h"
-#include "broker/app/process/control_group.h"
-#include "broker/app/process/log_writer.h"
-#include "broker/app/process/open_files.h"
 #include "broker/app/settings/memory_plan.h"
-#include "broker/net/resolve.h"
-#include "broker/net/tcp.h"
 #include "protocol/base/log.h"
 #include "protocol/base/start_thread.h"
+#include "protocol/transport/net/resolve.h"
+#include "protocol/transport/net/tcp.h"
+#include "protocol/transport/process/control_group.h"
+#include "protocol/transport/process/log_writer.h"
+#include "protocol/transport/process/open_files.h"
 
 // A function of mimalloc; null if the process is not linked with mimalloc.
 extern "C" void mi_collect(bool force) __attribute__((weak));

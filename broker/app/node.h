@@ -12,10 +12,10 @@
 #include "broker/api/node_status.h"
 #include "broker/app/directory/cluster_files.h"
 #include "broker/app/directory/data_directory.h"
-#include "broker/app/process/await_addresses.h"
 #include "broker/app/settings/settings.h"
-#include "broker/net/event_loop.h"
-#include "broker/net/stream.h"
+#include "protocol/transport/net/event_loop.h"
+#include "protocol/transport/net/stream.h"
+#include "protocol/transport/process/await_addresses.h"
 #include "storage/io/memory_warmer.h"
 
 namespace sluice::broker {

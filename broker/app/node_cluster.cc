@@ -11,14 +11,14 @@
 #include "broker/app/directory/journal_directory.h"
 #include "broker/app/node_certificates.h"
 #include "broker/app/node_thread.h"
-#include "broker/app/process/log_writer.h"
 #include "broker/core/node_changes.h"
 #include "broker/core/telemetry_share.h"
-#include "broker/net/resolve.h"
-#include "broker/net/tcp.h"
 #include "broker/peer/newcomer.h"
 #include "protocol/base/log.h"
 #include "protocol/sasl/crypto.h"
+#include "protocol/transport/net/resolve.h"
+#include "protocol/transport/net/tcp.h"
+#include "protocol/transport/process/log_writer.h"
 
 namespace sluice::broker {
 

@@ -7,11 +7,11 @@
 
 #include "broker/app/issuer_documents.h"
 #include "broker/app/node_thread.h"
-#include "broker/net/address.h"
-#include "broker/net/resolve.h"
-#include "broker/net/tcp.h"
-#include "broker/net/unix_socket.h"
 #include "protocol/base/log.h"
+#include "protocol/transport/net/address.h"
+#include "protocol/transport/net/resolve.h"
+#include "protocol/transport/net/tcp.h"
+#include "protocol/transport/net/unix_socket.h"
 
 namespace sluice::broker {
 namespace {

@@ -11,10 +11,10 @@
 #include "broker/app/shard_unit.h"
 #include "broker/http/metrics_page.h"
 #include "broker/http/operator_server.h"
-#include "broker/net/event_loop.h"
-#include "broker/net/tls.h"
 #include "broker/peer/peer_port.h"
 #include "broker/shard/thread_mailbox.h"
+#include "protocol/transport/net/event_loop.h"
+#include "protocol/transport/net/tls.h"
 
 namespace sluice::broker {
 

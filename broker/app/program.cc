@@ -10,16 +10,16 @@
 #include <optional>
 
 #include "broker/app/node.h"
-#include "broker/app/process/log_writer.h"
-#include "broker/app/process/open_files.h"
-#include "broker/app/process/process_signals.h"
-#include "broker/app/process/service_manager.h"
 #include "broker/app/recover/recover_command.h"
 #include "broker/app/settings/manual_page.h"
 #include "broker/app/settings/settings.h"
 #include "broker/app/settings/settings_check.h"
 #include "protocol/base/last_words.h"
 #include "protocol/base/version.h"
+#include "protocol/transport/process/log_writer.h"
+#include "protocol/transport/process/open_files.h"
+#include "protocol/transport/process/process_signals.h"
+#include "protocol/transport/process/service_manager.h"
 
 namespace {
 

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "broker/connection/awaited_logins.h"
-#include "broker/net/tls.h"
 #include "protocol/base/log.h"
+#include "protocol/transport/net/tls.h"
 
 namespace sluice::broker {
 namespace {

@@ -19,11 +19,11 @@
 
 #include "broker/connection/connection_memory.h"
 #include "broker/connection/connection_traffic.h"
-#include "broker/net/stream.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/frame_reader.h"
 #include "protocol/base/line_budget.h"
 #include "protocol/base/log.h"
+#include "protocol/transport/net/stream.h"
 
 namespace sluice::broker {
 

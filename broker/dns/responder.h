@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "broker/dns/zone.h"
-#include "broker/net/host_resolver.h"
 #include "protocol/base/bytes.h"
 #include "protocol/base/random.h"
+#include "protocol/transport/net/host_resolver.h"
 
 namespace sluice::broker {
 

@@ -8,8 +8,8 @@
 #include <memory>
 
 #include "broker/dns/responder.h"
-#include "broker/net/datagram.h"
-#include "broker/net/stream.h"
+#include "protocol/transport/net/datagram.h"
+#include "protocol/transport/net/stream.h"
 
 namespace sluice::broker {
 

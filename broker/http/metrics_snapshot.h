@@ -21,10 +21,10 @@
 #include "broker/http/platform/stats.h"
 #include "broker/kafka/stats.h"
 #include "broker/native/stats.h"
-#include "broker/net/event_loop.h"
 #include "broker/service/service_stats.h"
 #include "broker/shard/shard_report.h"
 #include "protocol/base/ids.h"
+#include "protocol/transport/net/event_loop.h"
 #include "storage/io/disk.h"
 
 namespace sluice::broker {

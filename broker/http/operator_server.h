@@ -9,7 +9,7 @@
 
 #include "broker/http/health.h"
 #include "broker/http/server.h"
-#include "broker/net/event_loop.h"
+#include "protocol/transport/net/event_loop.h"
 
 namespace sluice::broker {
 

@@ -2,7 +2,7 @@
 
 #include <fmt/core.h>
 
-#include "broker/web/head.h"
+#include "protocol/transport/web/head.h"
 
 namespace sluice::broker {
 namespace {

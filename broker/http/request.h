@@ -11,10 +11,10 @@
 #include <utility>
 #include <vector>
 
-#include "broker/web/message_reader.h"
-#include "broker/web/url.h"
 #include "protocol/base/error.h"
 #include "protocol/base/unique_function.h"
+#include "protocol/transport/web/message_reader.h"
+#include "protocol/transport/web/url.h"
 
 namespace sluice::broker {
 

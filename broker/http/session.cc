@@ -8,9 +8,9 @@
 #include <iterator>
 #include <utility>
 
-#include "broker/net/tls.h"
 #include "protocol/base/log.h"
 #include "protocol/base/words.h"
+#include "protocol/transport/net/tls.h"
 
 namespace sluice::broker {
 namespace {

@@ -16,9 +16,9 @@
 #include "broker/http/memory.h"
 #include "broker/http/reply.h"
 #include "broker/http/request.h"
-#include "broker/net/stream.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/line_budget.h"
+#include "protocol/transport/net/stream.h"
 
 namespace sluice::broker {
 

@@ -11,8 +11,8 @@
 #include "broker/connection/login_review.h"
 #include "broker/kafka/session.h"
 #include "broker/kafka/settings.h"
-#include "broker/net/stream.h"
 #include "protocol/base/clock.h"
+#include "protocol/transport/net/stream.h"
 
 namespace sluice::broker {
 

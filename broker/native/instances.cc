@@ -6,10 +6,10 @@
 
 #include "broker/native/handlers.h"
 #include "broker/native/session.h"
-#include "broker/net/address.h"
 #include "protocol/base/check_text.h"
 #include "protocol/base/utf8.h"
 #include "protocol/native/session.pb.h"
+#include "protocol/transport/net/address.h"
 
 namespace sluice::broker {
 namespace {

@@ -8,10 +8,10 @@
 #include <deque>
 #include <memory>
 
-#include "broker/net/stream.h"
 #include "broker/peer/long_frames.h"
 #include "protocol/native/frame.h"
 #include "protocol/peer/kinds.h"
+#include "protocol/transport/net/stream.h"
 
 namespace sluice::broker {
 

@@ -9,12 +9,12 @@
 #include <memory>
 #include <vector>
 
-#include "broker/net/address.h"
 #include "broker/peer/channel.h"
 #include "broker/peer/entry_queue.h"
 #include "broker/peer/questions.h"
 #include "protocol/base/line_budget.h"
 #include "protocol/peer/peer.pb.h"
+#include "protocol/transport/net/address.h"
 
 namespace sluice::broker {
 

@@ -12,9 +12,9 @@
 #include <string>
 #include <vector>
 
-#include "broker/net/address.h"
 #include "broker/peer/links.h"
 #include "broker/service/questions.pb.h"
+#include "protocol/transport/net/address.h"
 
 namespace sluice::broker {
 

@@ -8,10 +8,10 @@
 #include <list>
 #include <memory>
 
-#include "broker/net/resolve.h"
-#include "broker/net/tcp.h"
-#include "broker/net/tls.h"
 #include "broker/peer/links.h"
+#include "protocol/transport/net/resolve.h"
+#include "protocol/transport/net/tcp.h"
+#include "protocol/transport/net/tls.h"
 
 namespace sluice::broker {
 

@@ -7,8 +7,8 @@
 #include <memory>
 #include <vector>
 
-#include "broker/net/stream.h"
 #include "protocol/base/clock.h"
+#include "protocol/transport/net/stream.h"
 
 namespace sluice::broker {
 

@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "broker/net/address.h"
+#include "protocol/transport/net/address.h"
 
 namespace sluice {
 

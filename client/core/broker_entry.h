@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "broker/net/address.h"
-#include "broker/net/tls.h"
 #include "protocol/native/connection_line.h"
+#include "protocol/transport/net/address.h"
+#include "protocol/transport/net/tls.h"
 
 namespace sluice {
 

@@ -6,9 +6,9 @@
 #include <system_error>
 #include <utility>
 
-#include "broker/net/event_loop.h"
 #include "client/core/library_thread.h"
 #include "client/core/runtime.h"
+#include "protocol/transport/net/event_loop.h"
 
 namespace sluice {
 namespace {

@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
-#include "broker/net/stream.h"
 #include "client/core/callback_queue.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/random.h"
+#include "protocol/transport/net/stream.h"
 
 namespace sluice {
 

@@ -22,9 +22,9 @@
 #include <condition_variable>
 #include <mutex>
 
-#include "broker/net/event_loop.h"
 #include "client/core/callback_queue.h"
 #include "client/core/library_thread.h"
+#include "protocol/transport/net/event_loop.h"
 
 namespace sluice {
 

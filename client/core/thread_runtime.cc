@@ -5,13 +5,13 @@
 #include <atomic>
 #include <filesystem>
 
-#include "broker/net/resolve.h"
-#include "broker/net/tcp.h"
-#include "broker/net/tls.h"
-#include "broker/net/unix_socket.h"
 #include "client/core/library_thread.h"
 #include "client/core/runtime.h"
 #include "client/core/shared_loop.h"
+#include "protocol/transport/net/resolve.h"
+#include "protocol/transport/net/tcp.h"
+#include "protocol/transport/net/tls.h"
+#include "protocol/transport/net/unix_socket.h"
 
 namespace sluice {
 namespace {

@@ -7,9 +7,9 @@
 
 #include <memory>
 
-#include "broker/web/server/server.h"
 #include "client/gateway/base/context.h"
 #include "client/gateway/definitions/usage.h"
+#include "protocol/transport/web/server/server.h"
 
 namespace sluice::gateway {
 

@@ -2,8 +2,8 @@
 
 #include <fmt/core.h>
 
-#include "broker/web/url.h"
 #include "protocol/base/version.h"
+#include "protocol/transport/web/url.h"
 
 namespace sluice::gateway {
 namespace {

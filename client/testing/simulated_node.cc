@@ -2,7 +2,7 @@
 
 #include <future>
 
-#include "broker/net/tcp.h"
+#include "protocol/transport/net/tcp.h"
 
 namespace sluice {
 namespace {

@@ -12,8 +12,8 @@
 #include <thread>
 
 #include "broker/app/shard_unit.h"
-#include "broker/net/event_loop.h"
 #include "broker/shard/thread_mailbox.h"
+#include "protocol/transport/net/event_loop.h"
 #include "storage/sim/sim_disk.h"
 
 namespace sluice {

@@ -1,5 +1,5 @@
 // The Clock seam: the time and the timers of one shard. The real
-// clocks are in broker/net, the simulated one is in tests/sim.
+// clocks are in protocol/transport/net, the simulated one is in tests/sim.
 // Thread safety: a Clock belongs to one shard's thread.
 #pragma once
 

@@ -4,10 +4,10 @@
 #include <set>
 #include <thread>
 
-#include "broker/net/address.h"
-#include "broker/net/event_loop.h"
-#include "broker/net/tcp.h"
 #include "protocol/base/random.h"
+#include "protocol/transport/net/address.h"
+#include "protocol/transport/net/event_loop.h"
+#include "protocol/transport/net/tcp.h"
 
 namespace sluice::client {
 

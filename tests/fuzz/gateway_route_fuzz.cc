@@ -4,7 +4,6 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "broker/web/url.h"
 #include "client/gateway/base/duration.h"
 #include "client/gateway/base/json_text.h"
 #include "client/gateway/definitions/figures.h"
@@ -13,6 +12,7 @@
 #include "client/gateway/routing/route_table.h"
 #include "client/gateway/streams/event_text.h"
 #include "protocol/base/words.h"
+#include "protocol/transport/web/url.h"
 
 namespace {
 

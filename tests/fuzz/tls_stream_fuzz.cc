@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <cstdlib>
 
-#include "tests/broker/net/pipe.h"
+#include "tests/protocol/transport/net/pipe.h"
 
 namespace {
 

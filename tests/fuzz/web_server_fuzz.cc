@@ -3,8 +3,8 @@
 #include <array>
 #include <cstdint>
 
-#include "broker/web/message_reader.h"
-#include "broker/web/server/server.h"
+#include "protocol/transport/web/message_reader.h"
+#include "protocol/transport/web/server/server.h"
 #include "tests/sim/net/sim_network.h"
 
 namespace {

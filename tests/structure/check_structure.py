@@ -2,7 +2,7 @@
 """Fails on an include that looks up, and on a link in a Markdown file without a target.
 
 A folder may include the folders above it in ORDER. Folders in one line must not include each other. Listeners may use
-the broker only through broker/api. Only broker/raft may include <raft.h>, and only broker/net may include Asio. The
+the broker only through broker/api. Only broker/raft may include <raft.h>, and only protocol/transport/net may include Asio. The
 public headers of the client library may include the standard library and each other, and one of them Asio. The command
 line uses only these public headers, as users' programs do. CLI_SEES lists the exceptions, such as the histogram, the
 comparison of words, and the record batches of which a backup is made. LIBRARY_SEES lists what the library may include.
@@ -20,10 +20,11 @@ ORDER = [
     ["protocol/base"],
     ["protocol/kafka", "protocol/native", "protocol/sasl"],
     ["protocol/peer"],
+    ["protocol/transport/net"],
+    ["protocol/transport/web", "protocol/transport/process"],
     ["storage/io"],
     ["storage/journal", "storage/log", "storage/sim"],
-    ["broker/net"],
-    ["broker/web", "broker/core"],
+    ["broker/core"],
     ["broker/raft"],
     ["broker/group"],
     ["broker/shard"],
@@ -48,13 +49,13 @@ PARTS = {
                        ["routing", "presence"], ["otlp", "registry"], ["gateway"], ["program"]],
 }
 PART_LEVEL = {f"{folder}/{part}": level for folder, order in PARTS.items() for level, parts in enumerate(order) for part in parts}
-ALONE = {"raft.h": "broker/raft", "asio.hpp": "broker/net", "asio/": "broker/net", "liburing.h": "storage/io",
-         "openssl/ssl.h": "broker/net",
+ALONE = {"raft.h": "broker/raft", "asio.hpp": "protocol/transport/net", "asio/": "protocol/transport/net", "liburing.h": "storage/io",
+         "openssl/ssl.h": "protocol/transport/net",
          "CLI/": ("broker/app", "client/gateway", "client/cli"), "cjose/": "protocol/sasl",
          "nlohmann/": ("protocol/sasl", "broker/core", "broker/app", "broker/http", "client/images", "client/gateway", "client/cli"),
          "toml++/": "broker/app",
          "prometheus/": ("broker/http", "client/gateway"), "re2/": ("broker/core", "broker/service", "broker/http"),
-         "simdjson.h": ("broker/core", "client/cli"), "llhttp.h": "broker/web", "uriparser/": "broker/web", "nghttp2/": ("broker/web", "broker/http"),
+         "simdjson.h": ("broker/core", "client/cli"), "llhttp.h": "protocol/transport/web", "uriparser/": "protocol/transport/web", "nghttp2/": ("protocol/transport/web", "broker/http"),
          "ldns/": "broker/dns", "yaml.h": "client/cli", "protozero/": ("client/gateway", "client/cli"), "google/protobuf/": "client/gateway"}
 BEHIND_THE_API = ("broker/raft", "broker/group", "broker/shard", "broker/service")
 LISTENERS = ("broker/connection", "broker/dns", "broker/kafka", "broker/native")
@@ -74,14 +75,14 @@ CLI_SEES = (CLI + "/", "client/gateway/definitions/", "client/images/", "client/
             "protocol/base/refusal_mark.h", "protocol/base/setting_units.h", "protocol/base/utf8.h", "protocol/base/words.h")
 # The agent of the mesh is also a server.
 AGENT = CLI + "/mesh/"
-AGENT_SEES = CLI_SEES + ("protocol/base/check_text.h", "broker/net/", "broker/web/")
-# libsluice links nothing of the broker but its network code.
+AGENT_SEES = CLI_SEES + ("protocol/base/check_text.h", "protocol/transport/net/", "protocol/transport/web/")
+# libsluice links nothing of the broker.
 LIBRARY = "client/core/"
-LIBRARY_SEES = (LIBRARY, "protocol/base/", "protocol/native/", "broker/net/")
+LIBRARY_SEES = (LIBRARY, "protocol/base/", "protocol/native/", "protocol/transport/net/")
 # The gateway reaches the broker only through the library's public headers.
 GATEWAY = "client/gateway"
-GATEWAY_SEES = (GATEWAY + "/", "client/images/", "client/telemetry/", "protocol/base/", "protocol/sasl/", "broker/net/", "broker/web/",
-                "broker/core/access/", "broker/app/process/")
+GATEWAY_SEES = (GATEWAY + "/", "client/images/", "client/telemetry/", "protocol/base/", "protocol/sasl/", "protocol/transport/net/", "protocol/transport/web/",
+                "broker/core/access/", "protocol/transport/process/")
 PUBLIC_WITH_ASIO = PUBLIC + "sluice/awaitable.h"
 
 
@@ -128,7 +129,7 @@ def check_includes(path):
             if mine == GATEWAY and theirs and not name.startswith(GATEWAY_SEES):
                 problems.append(f"{path}:{number}: {GATEWAY} may see the library's public headers, not {name}")
             if path.startswith(LIBRARY) and theirs and not name.startswith(LIBRARY_SEES):
-                problems.append(f"{path}:{number}: libsluice may see the native protocol and broker/net, not {name}")
+                problems.append(f"{path}:{number}: libsluice may see the native protocol and protocol/transport/net, not {name}")
             for start, only in () if path.startswith(EXAMPLES) else ALONE.items():
                 if not quoted and name.startswith(start) and mine not in (only if isinstance(only, tuple) else (only,)) and path != PUBLIC_WITH_ASIO:
                     problems.append(f"{path}:{number}: <{name}> is for {only} alone")

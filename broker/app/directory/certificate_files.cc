@@ -15,8 +15,8 @@
 #include <set>
 #include <sstream>
 
-#include "broker/net/address.h"
 #include "protocol/base/log.h"
+#include "protocol/transport/net/address.h"
 
 namespace sluice::broker {
 namespace {

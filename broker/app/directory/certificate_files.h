@@ -14,7 +14,7 @@
 
 #include "broker/api/certificate_source.h"
 #include "broker/app/settings/settings.h"
-#include "broker/net/certificates.h"
+#include "protocol/transport/net/certificates.h"
 
 namespace sluice::broker {
 

@@ -12,8 +12,8 @@
 #include "broker/app/directory/journal_directory.h"
 #include "broker/app/recover/recovery.h"
 #include "broker/core/levels.h"
-#include "broker/net/event_loop.h"
 #include "protocol/base/random.h"
+#include "protocol/transport/net/event_loop.h"
 
 namespace sluice::broker {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "broker/app/settings/settings.h"
 #include "broker/app/settings/usual_addresses.h"
-#include "broker/net/address.h"
+#include "protocol/transport/net/address.h"
 
 namespace sluice::broker {
 

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "broker/app/process/control_group.h"
 #include "protocol/base/byte_sizes.h"
+#include "protocol/transport/process/control_group.h"
 
 namespace sluice::broker {
 namespace {

@@ -15,12 +15,12 @@
 #include "broker/app/settings/usual_addresses.h"
 #include "broker/core/registry/instance.h"
 #include "broker/dns/service_targets.h"
-#include "broker/net/address.h"
-#include "broker/net/certificates.h"
 #include "protocol/base/byte_sizes.h"
 #include "protocol/base/label.h"
 #include "protocol/base/log_level.h"
 #include "protocol/base/words.h"
+#include "protocol/transport/net/address.h"
+#include "protocol/transport/net/certificates.h"
 
 namespace sluice::broker {
 namespace {

@@ -15,9 +15,9 @@
 #include "broker/core/registry/discovery_options.h"
 #include "broker/core/topic_settings.h"
 #include "broker/http/api/embedded_files.h"
-#include "broker/net/address.h"
 #include "protocol/base/error.h"
 #include "protocol/base/log.h"
+#include "protocol/transport/net/address.h"
 
 namespace sluice::broker {
 

@@ -16,7 +16,7 @@
 #include "broker/app/directory/data_directory.h"
 #include "broker/app/directory/journal_directory.h"
 #include "broker/app/directory/running_broker.h"
-#include "broker/net/resolve.h"
+#include "protocol/transport/net/resolve.h"
 #include "storage/io/disk.h"
 
 namespace sluice::broker {

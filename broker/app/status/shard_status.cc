@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "broker/app/node_certificates.h"
-#include "broker/app/process/log_writer.h"
 #include "broker/app/settings/memory_plan.h"
 #include "broker/app/shard_unit.h"
 #include "broker/core/console/backlog.h"
@@ -16,8 +15,9 @@
 #include "broker/core/partition_limit.h"
 #include "broker/core/telemetry_share.h"
 #include "broker/http/metrics_text.h"
-#include "broker/net/address.h"
 #include "broker/service/gather.h"
+#include "protocol/transport/net/address.h"
+#include "protocol/transport/process/log_writer.h"
 
 namespace sluice::broker {
 namespace {

@@ -8,8 +8,8 @@
 #include "broker/core/node_changes.h"
 #include "broker/core/queues/queue_rows.h"
 #include "broker/http/api/plan.h"
-#include "broker/net/address.h"
 #include "protocol/base/version.h"
+#include "protocol/transport/net/address.h"
 
 namespace sluice::broker {
 namespace {

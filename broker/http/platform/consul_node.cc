@@ -8,9 +8,9 @@
 #include "broker/core/registry/catalog_nodes.h"
 #include "broker/http/platform/call.h"
 #include "broker/http/platform/consul_shapes.h"
-#include "broker/net/address.h"
 #include "protocol/base/version.h"
 #include "protocol/base/words.h"
+#include "protocol/transport/net/address.h"
 
 namespace sluice::broker {
 namespace {

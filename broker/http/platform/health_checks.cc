@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "broker/http/platform/check_urls.h"
-#include "broker/net/address.h"
-#include "broker/web/grpc_health.h"
 #include "protocol/base/words.h"
+#include "protocol/transport/net/address.h"
+#include "protocol/transport/web/grpc_health.h"
 
 namespace sluice::broker {
 namespace {

@@ -10,7 +10,7 @@
 #include <memory>
 
 #include "broker/api/registry_api.h"
-#include "broker/net/tls.h"
+#include "protocol/transport/net/tls.h"
 
 namespace sluice::broker {
 

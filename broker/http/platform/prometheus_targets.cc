@@ -7,7 +7,7 @@
 #include <map>
 
 #include "broker/http/platform/instance_list.h"
-#include "broker/net/address.h"
+#include "protocol/transport/net/address.h"
 
 namespace sluice::broker {
 namespace {

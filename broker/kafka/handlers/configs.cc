@@ -10,8 +10,8 @@
 #include "broker/core/topic_defaults.h"
 #include "broker/kafka/handlers.h"
 #include "broker/kafka/handlers/config_requests.h"
-#include "broker/net/address.h"
 #include "protocol/base/log_level.h"
+#include "protocol/transport/net/address.h"
 
 namespace sluice::broker {
 

@@ -1,7 +1,7 @@
 // AUTH_STATUS and TOKEN. Users and rules are rows of `_auth`, which READ_ROWS and WRITE_ROWS reach.
 #include "broker/native/handlers.h"
-#include "broker/net/address.h"
 #include "protocol/native/auth.pb.h"
+#include "protocol/transport/net/address.h"
 
 namespace sluice::broker {
 namespace {

@@ -3,9 +3,9 @@
 #include "broker/core/cluster_words.h"
 #include "broker/core/levels.h"
 #include "broker/native/handlers.h"
-#include "broker/net/address.h"
 #include "protocol/base/utf8.h"
 #include "protocol/native/cluster.pb.h"
+#include "protocol/transport/net/address.h"
 
 namespace sluice::broker {
 namespace {

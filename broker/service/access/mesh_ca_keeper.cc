@@ -4,11 +4,11 @@
 
 #include <utility>
 
-#include "broker/net/mesh_certificates.h"
 #include "broker/service/cluster/stored_formats.h"
 #include "broker/service/tables/platform_service.h"
 #include "protocol/base/log.h"
 #include "protocol/sasl/crypto.h"
+#include "protocol/transport/net/mesh_certificates.h"
 
 namespace sluice::broker {
 namespace {

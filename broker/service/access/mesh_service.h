@@ -7,8 +7,8 @@
 
 #include <deque>
 
-#include "broker/net/mesh_certificates.h"
 #include "broker/service/access/mesh_ca_keeper.h"
+#include "protocol/transport/net/mesh_certificates.h"
 
 namespace sluice::broker {
 

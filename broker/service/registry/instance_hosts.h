@@ -12,9 +12,9 @@
 
 #include "broker/core/registry/networks.h"
 #include "broker/core/registry/placement.h"
-#include "broker/net/host_resolver.h"
 #include "broker/service/registry/instance_holders.h"
 #include "protocol/base/line_budget.h"
+#include "protocol/transport/net/host_resolver.h"
 
 namespace sluice::broker {
 

@@ -7,9 +7,9 @@
 
 #include <sluice/mesh_types.h>
 
-#include "broker/net/mesh_certificates.h"
 #include "client/core/platform/certificate_times.h"
 #include "client/core/platform/identity_cache.h"
+#include "protocol/transport/net/mesh_certificates.h"
 
 namespace sluice {
 Pending<sluice_mesh::Identity> start_identity(const std::shared_ptr<Core>& core, sluice_mesh::IdentityOptions options,

@@ -4,7 +4,7 @@
 
 #include <charconv>
 
-#include "broker/web/fields.h"
+#include "protocol/transport/web/fields.h"
 
 namespace sluice::gateway::alerts {
 namespace {

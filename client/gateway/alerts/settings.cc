@@ -8,10 +8,10 @@
 #include <cstdio>
 #include <cstring>
 
-#include "broker/net/tls.h"
 #include "client/gateway/definitions/names.h"
 #include "protocol/base/base64.h"
 #include "protocol/base/saved_text.h"
+#include "protocol/transport/net/tls.h"
 
 namespace sluice::gateway::alerts {
 namespace {

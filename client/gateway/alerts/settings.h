@@ -4,8 +4,8 @@
 #include <memory>
 #include <set>
 
-#include "broker/web/fetch.h"
 #include "client/gateway/alerts/alert.h"
+#include "protocol/transport/web/fetch.h"
 
 namespace sluice::gateway::alerts {
 

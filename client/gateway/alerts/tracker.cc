@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "broker/web/fields.h"
 #include "client/gateway/alerts/causes.h"
+#include "protocol/transport/web/fields.h"
 
 namespace sluice::gateway::alerts {
 namespace {

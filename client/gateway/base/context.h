@@ -10,13 +10,13 @@
 #include <string>
 #include <vector>
 
-#include "broker/web/deadline.h"
-#include "broker/web/ip_address.h"
-#include "broker/web/lifetime.h"
-#include "broker/web/network.h"
 #include "client/gateway/base/problems.h"
 #include "client/gateway/definitions/names.h"
 #include "protocol/base/random.h"
+#include "protocol/transport/web/deadline.h"
+#include "protocol/transport/web/ip_address.h"
+#include "protocol/transport/web/lifetime.h"
+#include "protocol/transport/web/network.h"
 
 namespace sluice::gateway {
 

@@ -4,10 +4,10 @@
 
 #include <charconv>
 
-#include "broker/web/fields.h"
 #include "client/gateway/definitions/names.h"
 #include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
+#include "protocol/transport/web/fields.h"
 
 namespace sluice::gateway {
 namespace {

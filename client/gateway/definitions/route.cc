@@ -1,8 +1,8 @@
 #include "client/gateway/definitions/route.h"
 
-#include "broker/web/url.h"
 #include "client/gateway/definitions/json_form.h"
 #include "protocol/base/words.h"
+#include "protocol/transport/web/url.h"
 
 namespace sluice::gateway {
 namespace {

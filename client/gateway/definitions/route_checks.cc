@@ -3,13 +3,13 @@
 
 #include <set>
 
-#include "broker/web/url.h"
 #include "client/gateway/definitions/allowance.h"
 #include "client/gateway/definitions/key_template.h"
 #include "client/gateway/definitions/names.h"
 #include "client/gateway/definitions/route.h"
 #include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
+#include "protocol/transport/web/url.h"
 
 namespace sluice::gateway {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "broker/web/fields.h"
+#include "protocol/transport/web/fields.h"
 
 namespace sluice::gateway {
 

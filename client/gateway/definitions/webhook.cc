@@ -1,9 +1,9 @@
 #include "client/gateway/definitions/webhook.h"
 
-#include "broker/web/url.h"
 #include "client/gateway/definitions/json_form.h"
 #include "client/gateway/definitions/names.h"
 #include "protocol/base/utf8.h"
+#include "protocol/transport/web/url.h"
 
 namespace sluice::gateway {
 namespace {

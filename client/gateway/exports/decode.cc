@@ -5,11 +5,11 @@
 #include <charconv>
 #include <memory>
 
-#include "broker/web/grpc_frame.h"
 #include "client/gateway/exports/mend.h"
 #include "client/gateway/exports/schema.h"
 #include "protocol/base/compression.h"
 #include "protocol/base/utf8.h"
+#include "protocol/transport/web/grpc_frame.h"
 
 namespace sluice::gateway::otlp {
 namespace {

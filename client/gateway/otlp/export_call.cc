@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <mutex>
 
-#include "broker/web/grpc_frame.h"
 #include "client/gateway/targets/held_body.h"
 #include "client/telemetry/topics.h"
 #include "protocol/base/shell_word.h"
+#include "protocol/transport/web/grpc_frame.h"
 
 namespace sluice::gateway::otlp {
 namespace {

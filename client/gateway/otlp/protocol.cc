@@ -2,12 +2,12 @@
 
 #include <fmt/core.h>
 
-#include "broker/web/grpc_frame.h"
-#include "broker/web/url.h"
 #include "client/gateway/base/json_text.h"
 #include "client/gateway/exports/wire.h"
 #include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
+#include "protocol/transport/web/grpc_frame.h"
+#include "protocol/transport/web/url.h"
 
 namespace sluice::gateway::otlp {
 namespace {

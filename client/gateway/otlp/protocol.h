@@ -4,10 +4,10 @@
 
 #include <optional>
 
-#include "broker/web/server/exchange.h"
 #include "client/gateway/exports/decode.h"
 #include "client/gateway/exports/split.h"
 #include "client/gateway/visits/refusal.h"
+#include "protocol/transport/web/server/exchange.h"
 
 namespace sluice::gateway::otlp {
 

@@ -6,8 +6,8 @@
 #include <cstdio>
 #include <list>
 
-#include "broker/net/event_loop.h"
 #include "client/gateway/alerts/courier.h"
+#include "protocol/transport/net/event_loop.h"
 
 namespace sluice::gateway {
 

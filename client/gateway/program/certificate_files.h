@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "broker/net/certificates.h"
 #include "client/gateway/definitions/figures.h"
+#include "protocol/transport/net/certificates.h"
 
 namespace sluice::gateway {
 

@@ -6,13 +6,13 @@
 #include <filesystem>
 #include <fstream>
 
-#include "broker/net/tls.h"
-#include "broker/web/fields.h"
 #include "client/gateway/base/duration.h"
 #include "client/images/names.h"
 #include "protocol/base/log_level.h"
 #include "protocol/base/saved_text.h"
 #include "protocol/base/version.h"
+#include "protocol/transport/net/tls.h"
+#include "protocol/transport/web/fields.h"
 
 namespace sluice::gateway {
 namespace {

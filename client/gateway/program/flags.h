@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "broker/net/address.h"
 #include "client/gateway/alerts/settings.h"
 #include "client/gateway/base/context.h"
 #include "protocol/base/log.h"
+#include "protocol/transport/net/address.h"
 
 namespace sluice::gateway {
 

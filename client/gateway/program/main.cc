@@ -6,13 +6,13 @@
 #include <csignal>
 #include <cstring>
 
-#include "broker/app/process/log_writer.h"
-#include "broker/app/process/open_files.h"
 #include "client/gateway/program/alert_trial.h"
 #include "client/gateway/program/process.h"
 #include "protocol/base/last_words.h"
 #include "protocol/base/start_thread.h"
 #include "protocol/base/version.h"
+#include "protocol/transport/process/log_writer.h"
+#include "protocol/transport/process/open_files.h"
 
 namespace sluice::gateway {
 namespace {

@@ -2,12 +2,12 @@
 
 #include <cstdio>
 
-#include "broker/app/process/service_manager.h"
-#include "broker/net/tcp.h"
 #include "client/gateway/otlp/protocol.h"
 #include "client/gateway/program/kept_usage.h"
 #include "client/gateway/program/metrics_page.h"
 #include "client/gateway/registry/failure.h"
+#include "protocol/transport/net/tcp.h"
+#include "protocol/transport/process/service_manager.h"
 
 namespace sluice::gateway {
 

@@ -4,8 +4,8 @@
 
 #include "broker/core/access/denial.h"
 #include "broker/core/access/image_rights.h"
-#include "broker/web/url.h"
 #include "client/gateway/targets/held_body.h"
+#include "protocol/transport/web/url.h"
 
 namespace sluice::gateway::registry {
 namespace {

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <charconv>
 
-#include "broker/web/url.h"
 #include "client/images/names.h"
 #include "protocol/base/words.h"
+#include "protocol/transport/web/url.h"
 
 namespace sluice::gateway::registry {
 namespace {

@@ -8,8 +8,8 @@
 
 #include <string>
 
-#include "broker/web/server/exchange.h"
 #include "client/gateway/visits/refusal.h"
+#include "protocol/transport/web/server/exchange.h"
 
 namespace sluice::gateway::registry {
 

@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <cctype>
 
-#include "broker/web/url.h"
 #include "client/gateway/base/json_text.h"
 #include "client/gateway/registry/call.h"
 #include "client/images/manifest.h"
+#include "protocol/transport/web/url.h"
 
 namespace sluice::gateway::registry {
 namespace {

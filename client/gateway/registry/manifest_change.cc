@@ -1,9 +1,9 @@
 // PUT and DELETE of a manifest or a tag. The store checks the content, and keeps tags from moving.
 #include <fmt/format.h>
 
-#include "broker/web/url.h"
 #include "client/gateway/registry/call.h"
 #include "client/images/manifest.h"
+#include "protocol/transport/web/url.h"
 
 namespace sluice::gateway::registry {
 namespace {

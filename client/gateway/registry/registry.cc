@@ -1,7 +1,7 @@
 #include "client/gateway/registry/registry.h"
 
-#include "broker/web/url.h"
 #include "client/gateway/registry/call.h"
+#include "protocol/transport/web/url.h"
 
 namespace sluice::gateway::registry {
 namespace {

@@ -1,9 +1,9 @@
 #include "client/gateway/routing/identify.h"
 
-#include "broker/web/url.h"
 #include "client/gateway/visits/cors.h"
 #include "client/gateway/visits/passed_fields.h"
 #include "protocol/sasl/secret.h"
+#include "protocol/transport/web/url.h"
 
 namespace sluice::gateway {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <optional>
 
-#include "broker/web/url.h"
 #include "protocol/base/words.h"
+#include "protocol/transport/web/url.h"
 
 namespace sluice::gateway {
 namespace {

@@ -1,6 +1,6 @@
 #include "client/gateway/streams/event_stream.h"
 
-#include "broker/web/wire.h"
+#include "protocol/transport/web/wire.h"
 
 namespace sluice::gateway {
 namespace {

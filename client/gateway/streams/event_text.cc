@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <charconv>
 
-#include "broker/web/fields.h"
 #include "client/gateway/definitions/names.h"
 #include "protocol/base/base64.h"
 #include "protocol/base/utf8.h"
+#include "protocol/transport/web/fields.h"
 
 namespace sluice::gateway {
 

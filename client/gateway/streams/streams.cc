@@ -1,8 +1,8 @@
 #include "client/gateway/streams/streams.h"
 
-#include "broker/web/url.h"
 #include "client/gateway/base/duration.h"
 #include "client/gateway/streams/event_stream.h"
+#include "protocol/transport/web/url.h"
 
 namespace sluice::gateway {
 namespace {

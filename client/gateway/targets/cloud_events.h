@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/web/fields.h"
+#include "protocol/transport/web/fields.h"
 
 namespace sluice::gateway {
 

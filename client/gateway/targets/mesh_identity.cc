@@ -1,6 +1,6 @@
 #include "client/gateway/targets/mesh_identity.h"
 
-#include "broker/net/tls.h"
+#include "protocol/transport/net/tls.h"
 
 namespace sluice::gateway {
 namespace {

@@ -1,11 +1,11 @@
 // --request: a call becomes a native request, and its reply becomes the answer. Nothing is retried.
 #include <charconv>
 
-#include "broker/web/wire.h"
 #include "client/gateway/targets/held_body.h"
 #include "client/gateway/targets/targets.h"
 #include "client/gateway/visits/passed_fields.h"
 #include "protocol/base/words.h"
+#include "protocol/transport/web/wire.h"
 
 namespace sluice::gateway {
 namespace {

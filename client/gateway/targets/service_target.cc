@@ -5,7 +5,6 @@
 // Only a WebSocket becomes a tunnel, and only after the instance has agreed.
 #include <fmt/core.h>
 
-#include "broker/web/wire.h"
 #include "client/gateway/targets/held_body.h"
 #include "client/gateway/targets/kept_body.h"
 #include "client/gateway/targets/retry_budget.h"
@@ -13,6 +12,7 @@
 #include "client/gateway/visits/cors.h"
 #include "client/gateway/visits/passed_fields.h"
 #include "protocol/base/words.h"
+#include "protocol/transport/web/wire.h"
 
 namespace sluice::gateway {
 namespace {

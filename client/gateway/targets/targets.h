@@ -5,11 +5,11 @@
 #include <memory>
 #include <string>
 
-#include "broker/web/client.h"
 #include "client/gateway/base/shared_by_name.h"
 #include "client/gateway/targets/backend.h"
 #include "client/gateway/targets/budget.h"
 #include "client/gateway/visits/live_route.h"
+#include "protocol/transport/web/client.h"
 
 namespace sluice::gateway {
 

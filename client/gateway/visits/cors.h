@@ -5,8 +5,8 @@
 #include <optional>
 #include <string_view>
 
-#include "broker/web/head.h"
 #include "client/gateway/definitions/route.h"
+#include "protocol/transport/web/head.h"
 
 namespace sluice::gateway {
 

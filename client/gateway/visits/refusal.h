@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/web/head.h"
+#include "protocol/transport/web/head.h"
 
 namespace sluice::gateway {
 

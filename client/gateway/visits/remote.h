@@ -4,7 +4,7 @@
 #include <span>
 #include <string>
 
-#include "broker/web/server/exchange.h"
+#include "protocol/transport/web/server/exchange.h"
 
 namespace sluice::gateway {
 

@@ -4,8 +4,8 @@
 #include <array>
 #include <string_view>
 
-#include "broker/web/fields.h"
 #include "protocol/base/random.h"
+#include "protocol/transport/web/fields.h"
 
 namespace sluice::gateway {
 

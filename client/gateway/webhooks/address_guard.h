@@ -5,8 +5,8 @@
 #include <functional>
 #include <span>
 
-#include "broker/web/ip_address.h"
 #include "protocol/base/error.h"
+#include "protocol/transport/web/ip_address.h"
 
 namespace sluice::gateway {
 

@@ -1,7 +1,7 @@
 #include "client/gateway/webhooks/outlet.h"
 
-#include "broker/net/tls.h"
 #include "client/gateway/webhooks/address_guard.h"
+#include "protocol/transport/net/tls.h"
 
 namespace sluice::gateway {
 

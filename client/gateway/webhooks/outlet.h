@@ -5,10 +5,10 @@
 
 #include <map>
 
-#include "broker/web/client.h"
-#include "broker/web/fetch.h"
 #include "client/gateway/base/context.h"
 #include "client/gateway/targets/budget.h"
+#include "protocol/transport/web/client.h"
+#include "protocol/transport/web/fetch.h"
 
 namespace sluice::gateway {
 

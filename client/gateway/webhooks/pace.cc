@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <ctime>
 
-#include "broker/web/fields.h"
 #include "client/gateway/base/duration.h"
+#include "protocol/transport/web/fields.h"
 
 namespace sluice::gateway {
 namespace {

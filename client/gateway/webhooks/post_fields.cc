@@ -5,10 +5,10 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "broker/web/url.h"
 #include "protocol/base/base64.h"
 #include "protocol/base/words.h"
 #include "protocol/sasl/crypto.h"
+#include "protocol/transport/web/url.h"
 
 namespace sluice::gateway {
 

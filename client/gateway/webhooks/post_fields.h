@@ -8,8 +8,8 @@
 
 #include <sluice/record.h>
 
-#include "broker/web/fields.h"
 #include "protocol/base/clock.h"
+#include "protocol/transport/web/fields.h"
 
 namespace sluice::gateway {
 

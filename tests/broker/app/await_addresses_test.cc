@@ -1,5 +1,5 @@
 // Host names that resolve late. No test waits: each sets the answers of the name service and the passing of time.
-#include "broker/app/process/await_addresses.h"
+#include "protocol/transport/process/await_addresses.h"
 
 #include <gtest/gtest.h>
 

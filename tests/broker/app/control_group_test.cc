@@ -1,5 +1,5 @@
 // Control groups as containers and services see them. A scratch directory takes the place of /.
-#include "broker/app/process/control_group.h"
+#include "protocol/transport/process/control_group.h"
 
 #include <gtest/gtest.h>
 

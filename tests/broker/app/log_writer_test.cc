@@ -1,6 +1,6 @@
 // The log writer on a pipe. Lines stay in order. None is lost while the
 // pipe has a reader, and the writer never waits when there is none.
-#include "broker/app/process/log_writer.h"
+#include "protocol/transport/process/log_writer.h"
 
 #include <fcntl.h>
 #include <gtest/gtest.h>

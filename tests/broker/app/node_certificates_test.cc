@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "tests/broker/app/scratch.h"
-#include "tests/broker/net/drive.h"
-#include "tests/broker/net/pipe.h"
+#include "tests/protocol/transport/net/drive.h"
+#include "tests/protocol/transport/net/pipe.h"
 
 namespace sluice::broker {
 namespace {

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "broker/app/shard_unit.h"
-#include "broker/net/event_loop.h"
 #include "broker/shard/thread_mailbox.h"
+#include "protocol/transport/net/event_loop.h"
 #include "tests/sim/disk/power_loss_disk.h"
 
 namespace sluice::broker {

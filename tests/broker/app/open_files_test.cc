@@ -1,4 +1,4 @@
-#include "broker/app/process/open_files.h"
+#include "protocol/transport/process/open_files.h"
 
 #include <gtest/gtest.h>
 #include <sys/resource.h>

@@ -1,13 +1,13 @@
 // The log is written before the process ends, whatever ends it. Each test ends a child process of its own.
-#include "broker/app/process/process_signals.h"
+#include "protocol/transport/process/process_signals.h"
 
 #include <gtest/gtest.h>
 
 #include <csignal>
 
-#include "broker/app/process/log_writer.h"
 #include "protocol/base/check.h"
 #include "protocol/base/log.h"
+#include "protocol/transport/process/log_writer.h"
 
 namespace sluice::broker {
 namespace {

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/net/stream.h"
+#include "protocol/transport/net/stream.h"
 
 namespace sluice::broker {
 

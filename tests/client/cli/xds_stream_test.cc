@@ -1,8 +1,8 @@
 // The conversation of ADS, and the reader of its requests. tests/interop/mesh/xds_*.py test the resources.
 #include <gtest/gtest.h>
 
-#include "broker/web/grpc_frame.h"
 #include "client/cli/mesh/xds/configuration.h"
+#include "protocol/transport/web/grpc_frame.h"
 
 namespace sluice::cli::xds {
 namespace {

@@ -1,3 +1,1 @@
-if(SLUICE_BROKER)
-  sluice_test(sasl_test DEPENDS sluice_sasl)
-endif()
+sluice_test(sasl_test DEPENDS sluice_sasl)

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/net/stream.h"
+#include "protocol/transport/net/stream.h"
 #include "tests/sim/clock/sim_clock.h"
 
 namespace sluice::sim {

@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
-#include "broker/net/stream.h"
 #include "protocol/base/random.h"
+#include "protocol/transport/net/stream.h"
 #include "tests/sim/clock/sim_clock.h"
 #include "tests/sim/net/sim_connection.h"
 

@@ -5,10 +5,10 @@
 #include <cerrno>
 #include <cstring>
 
-#include "broker/net/tls_inspection.h"
-#include "broker/web/grpc_health.h"
-#include "broker/web/message_reader.h"
 #include "client/cli/mesh/agent/mesh_plan.h"
+#include "protocol/transport/net/tls_inspection.h"
+#include "protocol/transport/web/grpc_health.h"
+#include "protocol/transport/web/message_reader.h"
 
 namespace sluice::cli::agent {
 namespace {

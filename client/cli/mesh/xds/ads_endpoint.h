@@ -1,4 +1,4 @@
-// Serves the gRPC method StreamAggregatedResources on broker/web. Each call has its own AdsStream.
+// Serves the gRPC method StreamAggregatedResources on protocol/transport/web. Each call has its own AdsStream.
 //
 // Invariants: a peer that does not read gets only the newest state, when it reads again.
 // Thread safety: the loop's thread. Owner: the XdsServer. The endpoint outlives the web::Server.
@@ -6,8 +6,8 @@
 
 #include <functional>
 
-#include "broker/web/server/exchange.h"
 #include "client/cli/mesh/xds/ads_stream.h"
+#include "protocol/transport/web/server/exchange.h"
 
 namespace sluice::cli::xds {
 

@@ -2,8 +2,8 @@
 
 #include <protozero/pbf_reader.hpp>
 
-#include "broker/web/grpc_frame.h"
 #include "client/cli/base/errors.h"
+#include "protocol/transport/web/grpc_frame.h"
 
 namespace sluice::cli::xds {
 namespace {

@@ -2,9 +2,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "broker/web/url.h"
 #include "client/cli/mesh/xds/names.h"
 #include "client/cli/mesh/xds/proto.h"
+#include "protocol/transport/web/url.h"
 
 namespace sluice::cli::xds {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "broker/web/ip_address.h"
 #include "protocol/base/route_choice.h"
+#include "protocol/transport/web/ip_address.h"
 
 namespace sluice::cli::xds {
 namespace {

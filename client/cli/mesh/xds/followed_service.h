@@ -8,11 +8,11 @@
 
 #include <functional>
 
-#include "broker/net/event_loop.h"
-#include "broker/net/host_resolver.h"
-#include "broker/web/deadline.h"
-#include "broker/web/lifetime.h"
 #include "client/cli/mesh/xds/destination.h"
+#include "protocol/transport/net/event_loop.h"
+#include "protocol/transport/net/host_resolver.h"
+#include "protocol/transport/web/deadline.h"
+#include "protocol/transport/web/lifetime.h"
 
 namespace sluice::cli::xds {
 

@@ -5,7 +5,7 @@
 #include <functional>
 #include <memory>
 
-#include "broker/net/event_loop.h"
+#include "protocol/transport/net/event_loop.h"
 
 namespace sluice::cli::xds {
 

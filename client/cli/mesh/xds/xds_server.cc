@@ -4,8 +4,6 @@
 
 #include <mutex>
 
-#include "broker/net/unix_socket.h"
-#include "broker/web/server/server.h"
 #include "client/cli/base/errors.h"
 #include "client/cli/base/terminal.h"
 #include "client/cli/capture/quiet_thread.h"
@@ -13,6 +11,8 @@
 #include "client/cli/mesh/xds/configuration.h"
 #include "client/cli/mesh/xds/followed_service.h"
 #include "client/cli/mesh/xds/loop_signal.h"
+#include "protocol/transport/net/unix_socket.h"
+#include "protocol/transport/web/server/server.h"
 
 namespace sluice::cli::xds {
 namespace {

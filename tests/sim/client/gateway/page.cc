@@ -2,7 +2,7 @@
 
 #include <fmt/ranges.h>
 
-#include "broker/web/wire.h"
+#include "protocol/transport/web/wire.h"
 
 namespace sluice::gateway::sim {
 namespace {

@@ -4,10 +4,10 @@
 
 #include <functional>
 
-#include "broker/web/client.h"
-#include "broker/web/fetch.h"
 #include "client/gateway/definitions/route.h"
 #include "client/gateway/definitions/webhook.h"
+#include "protocol/transport/web/client.h"
+#include "protocol/transport/web/fetch.h"
 #include "tests/sim/client/gateway/gateway_machine.h"
 #include "tests/sim/client/premises.h"
 
