@@ -190,8 +190,8 @@ class WiredGateway final : public Gateway {
   ProblemSlot cut_off_{context_.problems};
   std::optional<otlp::Receiver> otlp_;
   std::unique_ptr<registry::Registry> registry_;
-  web::Deadline next_look_{context_.clock, [this] { look(); }};
-  web::Lifetime life_;
+  Deadline next_look_{context_.clock, [this] { look(); }};
+  Lifetime life_;
 };
 
 }  // namespace

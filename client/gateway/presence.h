@@ -42,8 +42,8 @@ class Presence {
   std::uint64_t reported_changes_ = 0;
   ProblemSlot problem_;
   Nanos look_pause_ = std::chrono::seconds(1);
-  web::Deadline next_try_, next_look_;
-  web::Lifetime life_;
+  Deadline next_try_, next_look_;
+  Lifetime life_;
 };
 
 }  // namespace sluice::gateway

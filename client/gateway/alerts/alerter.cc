@@ -122,8 +122,8 @@ class WiredAlerter final : public Alerter {
   std::optional<Peers> peers_;
   SteadyTime began_{0};
   std::uint64_t rounds_ = 0;
-  web::Deadline next_round_{context_.clock, [this] { begin_round(); }};
-  web::Lifetime life_;
+  Deadline next_round_{context_.clock, [this] { begin_round(); }};
+  Lifetime life_;
 };
 
 }  // namespace

@@ -40,7 +40,7 @@ class Peers {
   std::map<std::string, Heard> heard_;  ///< by Options::alerts_id
   std::size_t awaited_ = 0;
   bool is_offered_ = false;
-  web::Lifetime life_;
+  Lifetime life_;
 };
 
 }  // namespace sluice::gateway::alerts

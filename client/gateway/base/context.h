@@ -12,10 +12,10 @@
 
 #include "client/gateway/base/problems.h"
 #include "client/gateway/definitions/names.h"
+#include "protocol/base/deadline.h"
+#include "protocol/base/lifetime.h"
 #include "protocol/base/random.h"
-#include "protocol/transport/web/deadline.h"
 #include "protocol/transport/web/ip_address.h"
-#include "protocol/transport/web/lifetime.h"
 #include "protocol/transport/web/network.h"
 
 namespace sluice::gateway {
@@ -85,7 +85,7 @@ struct Context {
 
   /// Returns a callback for the library. Each call runs a copy of `work` on the loop, unless `life` has ended by then.
   template <class Work>
-  auto on_loop(web::Lifetime& life, Work work) const {
+  auto on_loop(Lifetime& life, Work work) const {
     return [mailbox = seams.mailbox, guarded = life.guard(std::move(work))](auto... args) {
       mailbox->post([call = guarded, ... args = std::move(args)]() mutable { call(std::move(args)...); });
     };

@@ -38,7 +38,7 @@ class FollowedKeys {
   bool has_rows_ = false;
   sluice_config::KeyFollower follower_;
   ProblemSlot problem_;
-  web::Lifetime life_;
+  Lifetime life_;
 };
 
 }  // namespace sluice::gateway

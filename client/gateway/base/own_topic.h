@@ -51,8 +51,8 @@ class OwnTopic {
   std::function<void(const Record&)> take_;
   std::optional<TopicReader> reader_;
   ProblemSlot problem_;
-  web::Deadline next_try_;
-  web::Lifetime life_;
+  Deadline next_try_;
+  Lifetime life_;
 };
 
 }  // namespace sluice::gateway

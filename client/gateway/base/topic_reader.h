@@ -33,7 +33,7 @@ class TopicReader {
   const Events events_;
   Subscriber subscriber_;
   bool is_asking_ = true;
-  web::Lifetime life_;
+  Lifetime life_;
 };
 
 }  // namespace sluice::gateway

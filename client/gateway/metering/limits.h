@@ -28,7 +28,7 @@ class Limits {
   Buckets buckets_;
   OwnTopic topic_;
   ProblemSlot clocks_differ_;
-  web::Deadline next_telling_, clocks_agree_;
+  Deadline next_telling_, clocks_agree_;
 };
 
 }  // namespace sluice::gateway

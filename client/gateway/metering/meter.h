@@ -56,7 +56,7 @@ class Meter {
   Quotas quotas_;
   OwnTopic topic_;
   ProblemSlot too_many_callers_, too_many_keys_;
-  web::Deadline next_write_;
+  Deadline next_write_;
 };
 
 }  // namespace sluice::gateway

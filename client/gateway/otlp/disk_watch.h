@@ -20,10 +20,10 @@ class DiskWatch {
   const Context& context_;
   bool is_asking_ = false;
   ProblemSlot problem_{context_.problems};
-  web::Deadline answer_ages_{context_.clock, [this] {
-                               if (problem_.is_raised()) ask();
-                             }};
-  web::Lifetime life_;
+  Deadline answer_ages_{context_.clock, [this] {
+                          if (problem_.is_raised()) ask();
+                        }};
+  Lifetime life_;
 };
 
 }  // namespace sluice::gateway::otlp

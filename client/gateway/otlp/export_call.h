@@ -54,8 +54,8 @@ class ExportCall final : public web::Task, public RosterEntry {
   Rejections rejections_;
   bool has_retried_ = false;
   Refusal when_late_ = refusals::kSlowBody;
-  web::Deadline deadline_;
-  web::Lifetime life_;
+  Deadline deadline_;
+  Lifetime life_;
 };
 
 }  // namespace sluice::gateway::otlp

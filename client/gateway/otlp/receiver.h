@@ -46,9 +46,9 @@ class Receiver {
   RecordWriter writer_;
   std::optional<Producer> producer_;
   ProblemSlot cannot_publish_{context_.problems};
-  web::Deadline cannot_publish_ends_{context_.clock, [this] { cannot_publish_.clear(); }};
+  Deadline cannot_publish_ends_{context_.clock, [this] { cannot_publish_.clear(); }};
   std::map<std::string, OtlpFigures> figures_;
-  web::Lifetime life_;
+  Lifetime life_;
   SideThread thread_;
 };
 

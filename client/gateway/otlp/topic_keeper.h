@@ -54,8 +54,8 @@ class TopicKeeper {
   std::size_t open_steps_ = 0;  ///< of the present round
   std::string troubled_;        ///< the topic that the problem names
   ProblemSlot problem_{context_.problems};
-  web::Deadline problem_ends_{context_.clock, [this] { problem_.clear(); }};
-  web::Lifetime life_;
+  Deadline problem_ends_{context_.clock, [this] { problem_.clear(); }};
+  Lifetime life_;
 };
 
 }  // namespace sluice::gateway::otlp

@@ -96,7 +96,7 @@ class Process {
   std::string ready_line_ = "sluice-gateway ready";
   State state_ = State::serving;
   SteadyTime state_ends_{0};
-  web::Deadline next_step_{loop_->events, [this] { step_towards_end(); }};
+  Deadline next_step_{loop_->events, [this] { step_towards_end(); }};
   base::Result<void> outcome_;
 };
 

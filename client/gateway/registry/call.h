@@ -85,7 +85,7 @@ class Call : public web::Task {
   Depot& depot_;
   const Endpoint endpoint_;
   Transfer transfer_;
-  web::Lifetime life_;
+  Lifetime life_;
 };
 
 /// Whether the error says that the bucket or an object does not exist.

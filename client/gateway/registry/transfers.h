@@ -46,7 +46,7 @@ class Transfer : public RosterEntry {
   std::uint64_t moved_bytes_ = 0;
   Nanos time_left_ = kPaceEvery;  ///< of the client, until the next check
   SteadyTime awaits_since_{0};
-  web::Deadline next_check_;
+  Deadline next_check_;
 };
 
 class Transfers {
@@ -64,7 +64,7 @@ class Transfers {
   const std::size_t most_;
   std::size_t active_ = 0;
   Roster<Transfer> waiting_;
-  web::Lifetime life_;
+  Lifetime life_;
 };
 
 }  // namespace sluice::gateway::registry

@@ -35,10 +35,10 @@ class Upkeep {
   std::optional<images::Collector> collector_;
   std::uint64_t collections_ = 0;
   ProblemSlot own_problem_{context_.problems}, failed_call_{context_.problems};
-  web::Deadline start_ends_{context_.clock, [this] { end_start(); }};
-  web::Deadline next_step_{context_.clock, [this] { is_open_ ? collect() : open(); }};
-  web::Deadline failure_ends_{context_.clock, [this] { failed_call_.clear(); }};
-  web::Lifetime life_;
+  Deadline start_ends_{context_.clock, [this] { end_start(); }};
+  Deadline next_step_{context_.clock, [this] { is_open_ ? collect() : open(); }};
+  Deadline failure_ends_{context_.clock, [this] { failed_call_.clear(); }};
+  Lifetime life_;
 };
 
 }  // namespace sluice::gateway::registry

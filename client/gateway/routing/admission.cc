@@ -18,7 +18,7 @@ class KeyWait final : public web::Task {
   }
 
  private:
-  web::Deadline deadline_;
+  Deadline deadline_;
 };
 
 web::Fields retry_after(Nanos wait) {

@@ -43,7 +43,7 @@ class BrokerLogins {
   const FollowedKeys& auth_;
   std::optional<bool> needs_login_without_row_;
   bool is_asking_ = false;
-  web::Lifetime life_;
+  Lifetime life_;
 };
 
 }  // namespace sluice::gateway

@@ -23,7 +23,7 @@ class CatchUpQueue {
   const Context& context_;
   Roster<Follower> waiting_;
   std::size_t running_ = 0;
-  web::Deadline next_turn_;
+  Deadline next_turn_;
 };
 
 class CatchUp {
@@ -65,7 +65,7 @@ class CatchUp {
   TopicSurvey survey_;
   std::optional<Ring> ring_;
   std::optional<TopicReader> reader_;
-  web::Deadline end_of_turn_;
+  Deadline end_of_turn_;
 };
 
 }  // namespace sluice::gateway

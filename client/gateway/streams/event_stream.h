@@ -66,7 +66,7 @@ class EventStream final : public web::Task, Follower, CatchUp::Events {
   std::string_view gap_;  ///< the reason of a gap that the client has not heard of
   std::optional<Begun> begun_;
   std::unique_ptr<CatchUp> catch_up_;
-  web::Deadline next_beat_;
+  Deadline next_beat_;
 };
 
 }  // namespace sluice::gateway

@@ -72,7 +72,7 @@ class Feed {
   SharedByName<Roster<Follower>> waiting_;
   Roster<Follower> woken_;
   ProblemSlot problem_;
-  web::Deadline next_survey_, next_turn_, is_sound_;
+  Deadline next_survey_, next_turn_, is_sound_;
 };
 
 }  // namespace sluice::gateway

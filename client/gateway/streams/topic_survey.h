@@ -33,7 +33,7 @@ class TopicSurvey {
   Done done_;
   std::size_t partitions_ = 0;
   TopicBounds bounds_;
-  web::Lifetime life_;
+  Lifetime life_;
 };
 
 /// A subscription from these offsets on. New partitions join from their start.

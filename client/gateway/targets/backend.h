@@ -49,8 +49,8 @@ class Backend {
   std::map<std::string, Endpoint> grpc_only_;  ///< those among them that are up with `--mesh grpc`
   bool is_ready_ = false;
   ProblemSlot following_, calling_, lacking_, speaking_;
-  web::Deadline next_look_, calls_work_, nobody_asks_;
-  web::Lifetime life_;
+  Deadline next_look_, calls_work_, nobody_asks_;
+  Lifetime life_;
 };
 
 }  // namespace sluice::gateway

@@ -32,7 +32,7 @@ class HeldBody : public web::Task {
   virtual void on_body(std::string body, Budget::Share memory) = 0;
 
   Visit& visit_;
-  web::Lifetime life_;
+  Lifetime life_;
 
  private:
   void take(const web::Piece& piece);
@@ -41,7 +41,7 @@ class HeldBody : public web::Task {
   std::string body_;
   std::size_t room_ = 0;  ///< that `memory_` covers
   std::optional<Budget::Share> memory_;
-  web::Deadline deadline_;
+  Deadline deadline_;
 };
 
 }  // namespace sluice::gateway

@@ -48,8 +48,8 @@ class MeshIdentity {
   std::string why_not_;
   Roster<Waiter> waiters_;
   ProblemSlot problem_;
-  web::Deadline next_try_;
-  web::Lifetime life_;
+  Deadline next_try_;
+  Lifetime life_;
 };
 
 }  // namespace sluice::gateway

@@ -272,8 +272,8 @@ class Forwarding final : public web::Task, web::Call::Events, MeshIdentity::Wait
   std::uint64_t body_bytes_ = 0;
   bool is_connected_ = false, is_request_whole_ = false, may_have_acted_ = false;
   bool is_counted_ = true, is_pulling_ = false, awaits_room_ = false, is_tunnel_ = false;
-  std::optional<web::Deadline> deadline_, grace_;
-  web::Lifetime life_;
+  std::optional<Deadline> deadline_, grace_;
+  Lifetime life_;
 };
 
 class ServiceTarget final : public Target {

@@ -110,7 +110,7 @@ void Visit::refuse(const Refusal& refusal, std::string detail, web::Fields field
 
 void Visit::last_until(UniqueFunction<void(Ending)> end) {
   ++route->counts->streams;
-  end_ = std::make_unique<web::Deadline>(desk.context.clock, [this, end = std::move(end)]() mutable {
+  end_ = std::make_unique<Deadline>(desk.context.clock, [this, end = std::move(end)]() mutable {
     end(desk.context.clock.steady() < ending_at_ ? Ending::expired : *ending_);
   });
   plan_end();

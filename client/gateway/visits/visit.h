@@ -108,7 +108,7 @@ class Visit final : public web::Task, public RosterEntry {
   std::uint64_t bytes_in_ = 0, bytes_out_ = 0;
   std::optional<Ending> ending_;
   SteadyTime ending_at_ = SteadyTime::max();
-  std::unique_ptr<web::Deadline> end_;  ///< only of an answer that lasts
+  std::unique_ptr<Deadline> end_;  ///< only of an answer that lasts
   std::unique_ptr<web::Task> work_;
 };
 

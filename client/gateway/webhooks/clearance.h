@@ -36,7 +36,7 @@ class Clearance {
   const web::Url& url_;
   Done done_;
   Cleared cleared_;
-  web::Lifetime life_;
+  Lifetime life_;
 };
 
 }  // namespace sluice::gateway

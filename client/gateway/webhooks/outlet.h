@@ -33,7 +33,7 @@ class Outlet {
   SteadyTime brokers_fresh_until_{0};
   Budget memory_;
   web::Pool pool_;
-  web::Lifetime life_;
+  Lifetime life_;
 };
 
 }  // namespace sluice::gateway

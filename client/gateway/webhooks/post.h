@@ -45,7 +45,7 @@ class Post {
   std::optional<Budget::Share> memory_;
   Events events_;
   web::FetchHandle fetch_;
-  web::Lifetime life_;
+  Lifetime life_;
 };
 
 }  // namespace sluice::gateway

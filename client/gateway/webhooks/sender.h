@@ -60,8 +60,8 @@ class Sender {
   bool drains_ = false;
   WebhookFigures figures_;
   ProblemSlot problem_, refused_address_, failing_;
-  web::Deadline next_start_, next_clearance_, next_places_;
-  web::Lifetime worker_life_;
+  Deadline next_start_, next_clearance_, next_places_;
+  Lifetime worker_life_;
 };
 
 }  // namespace sluice::gateway

@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
-#include "protocol/transport/web/deadline.h"
+#include "protocol/base/deadline.h"
+#include "protocol/base/lifetime.h"
 #include "protocol/transport/web/head.h"
 #include "protocol/transport/web/ip_address.h"
-#include "protocol/transport/web/lifetime.h"
 #include "protocol/transport/web/network.h"
 
 namespace sluice::web {

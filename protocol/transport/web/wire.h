@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "protocol/transport/web/deadline.h"
+#include "protocol/base/deadline.h"
 #include "protocol/transport/web/head.h"
 #include "protocol/transport/web/network.h"
 

@@ -9,10 +9,10 @@
 #include <functional>
 
 #include "client/cli/mesh/xds/destination.h"
+#include "protocol/base/deadline.h"
+#include "protocol/base/lifetime.h"
 #include "protocol/transport/net/event_loop.h"
 #include "protocol/transport/net/host_resolver.h"
-#include "protocol/transport/web/deadline.h"
-#include "protocol/transport/web/lifetime.h"
 
 namespace sluice::cli::xds {
 
@@ -48,8 +48,8 @@ class FollowedService {
   HostAddresses hosts_;
   unsigned failures_ = 0;  ///< in a row
   std::string told_state_, told_address_;
-  web::Deadline first_list_, next_attempt_, next_look_up_, handover_;
-  web::Lifetime following_, looking_up_;
+  Deadline first_list_, next_attempt_, next_look_up_, handover_;
+  Lifetime following_, looking_up_;
 };
 
 }  // namespace sluice::cli::xds

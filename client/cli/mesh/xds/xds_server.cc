@@ -154,7 +154,7 @@ class RunningServer final : public XdsServer {
   Names wanted_;
   std::map<std::string, FollowedService> services_;
   bool told_limit_ = false;
-  web::Deadline next_turn_{*loop_, [this] { turn(); }}, next_drop_{*loop_, [this] { drop_unwanted_services(); }};
+  Deadline next_turn_{*loop_, [this] { turn(); }}, next_drop_{*loop_, [this] { drop_unwanted_services(); }};
   AdsEndpoint endpoint_;
   web::Server server_{*loop_,
                       {.most_connections = kMostConnections, .most_of_a_site = kMostConnections, .local_grpc = true},

@@ -9,7 +9,7 @@
 #include <memory>
 #include <vector>
 
-#include "protocol/transport/web/deadline.h"
+#include "protocol/base/deadline.h"
 #include "protocol/transport/web/network.h"
 #include "protocol/transport/web/server/exchange.h"
 

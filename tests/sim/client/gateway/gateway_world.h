@@ -41,7 +41,7 @@ class GatewayWorld {
   std::list<Receiver> receivers_;
   std::uint64_t busy_one_in_ = 1;        ///< of the steps; 0: the world is calm
   std::uint64_t moved_at_ = UINT64_MAX;  ///< the number of the first record behind the first receiver's move
-  web::Lifetime life_;
+  Lifetime life_;
 };
 
 }  // namespace sluice::gateway::sim

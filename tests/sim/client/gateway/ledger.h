@@ -36,7 +36,7 @@ class Ledger {
 
   Site& site_;
   const std::string topic_;
-  web::Lifetime life_;
+  Lifetime life_;
 };
 
 }  // namespace sluice::gateway::sim

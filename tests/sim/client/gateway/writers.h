@@ -38,7 +38,7 @@ class Writers {
   std::optional<sluice_transactions::TransactionWriter> writer_;
   std::optional<sluice_transactions::Transaction> transaction_;
   bool is_asking_ = false;
-  web::Lifetime life_;
+  Lifetime life_;
 };
 
 }  // namespace sluice::gateway::sim

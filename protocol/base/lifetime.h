@@ -1,11 +1,11 @@
 // Makes callbacks that do nothing after the end of their owner. An object has its Lifetime as a member.
-// Thread safety: one thread makes and calls the callbacks. Any thread may hold them. Owner: protocol/transport/web.
+// Thread safety: one thread makes and calls the callbacks. Any thread may hold them.
 #pragma once
 
 #include <memory>
 #include <utility>
 
-namespace sluice::web {
+namespace sluice {
 
 class Lifetime {
  public:
@@ -27,4 +27,4 @@ class Lifetime {
   std::shared_ptr<char> alive_;
 };
 
-}  // namespace sluice::web
+}  // namespace sluice

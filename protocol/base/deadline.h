@@ -1,12 +1,12 @@
 // A timer that ends with its owner. Clearing it or moving it to a later time costs nothing, so each request may do that.
-// Thread safety: the clock's thread. Owner: protocol/transport/web.
+// Thread safety: the clock's thread.
 #pragma once
 
 #include <utility>
 
 #include "protocol/base/clock.h"
 
-namespace sluice::web {
+namespace sluice {
 
 class Deadline {
  public:
@@ -45,4 +45,4 @@ class Deadline {
   Clock::TimerId timer_ = 0;
 };
 
-}  // namespace sluice::web
+}  // namespace sluice
