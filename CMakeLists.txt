@@ -33,6 +33,7 @@ if(SLUICE_BROKER OR SLUICE_TESTS)
 endif()
 
 add_subdirectory(protocol/base)
+add_subdirectory(protocol/platform)
 add_subdirectory(protocol/native)
 add_subdirectory(protocol/transport/net)
 add_subdirectory(client)

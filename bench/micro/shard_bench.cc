@@ -4,7 +4,7 @@
 
 #include "bench/micro/batches.h"
 #include "bench/micro/null_disk.h"
-#include "broker/core/partition_snapshot.h"
+#include "broker/core/partition/partition_snapshot.h"
 #include "broker/shard/shard.h"
 #include "protocol/transport/net/event_loop.h"
 

@@ -14,7 +14,7 @@
 #include "broker/core/access/denial.h"
 #include "broker/core/access/row_rights.h"
 #include "broker/core/console/issuer_state.h"
-#include "broker/core/tables.h"
+#include "broker/core/tables/tables.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/ids.h"
 #include "protocol/base/unique_function.h"

@@ -14,9 +14,9 @@
 #include <vector>
 
 #include "broker/api/caller.h"
-#include "broker/core/cluster_view.h"
-#include "broker/core/producer_table.h"
-#include "broker/core/topic_ref.h"
+#include "broker/core/cluster/cluster_view.h"
+#include "broker/core/partition/producer_table.h"
+#include "broker/core/topics/topic_ref.h"
 #include "broker/core/transactions/transaction_types.h"
 #include "protocol/base/bytes.h"
 #include "protocol/base/clock.h"

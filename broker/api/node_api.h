@@ -9,7 +9,7 @@
 
 #include "broker/api/caller.h"
 #include "broker/core/balance/balance_report.h"
-#include "broker/core/log_level_row.h"
+#include "broker/core/cluster/log_level_row.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/unique_function.h"
 

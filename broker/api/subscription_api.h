@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "broker/api/caller.h"
-#include "broker/core/offset_ranges.h"
-#include "broker/core/topic_ref.h"
+#include "broker/core/partition/offset_ranges.h"
+#include "broker/core/topics/topic_ref.h"
 #include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
 #include "protocol/base/ids.h"

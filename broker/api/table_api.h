@@ -9,7 +9,7 @@
 
 #include "broker/api/caller.h"
 #include "broker/core/registry/registry_view.h"
-#include "broker/core/row_cursor.h"
+#include "broker/core/tables/row_cursor.h"
 #include "protocol/base/unique_function.h"
 
 namespace sluice::broker {

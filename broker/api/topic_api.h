@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "broker/api/caller.h"
-#include "broker/core/cluster_view.h"
-#include "broker/core/damage_report.h"
-#include "broker/core/row_attributes.h"
-#include "broker/core/topic_ref.h"
+#include "broker/core/cluster/cluster_view.h"
+#include "broker/core/partition/damage_report.h"
+#include "broker/core/tables/row_attributes.h"
+#include "broker/core/topics/topic_ref.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/error.h"
 #include "protocol/base/ids.h"

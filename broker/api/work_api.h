@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "broker/api/caller.h"
-#include "broker/core/offset_ranges.h"
+#include "broker/core/partition/offset_ranges.h"
 #include "broker/core/queues/queue_types.h"
 #include "protocol/base/bytes.h"
 #include "protocol/base/error.h"

@@ -27,8 +27,8 @@
 #include <vector>
 
 #include "broker/core/queues/queue_types.h"
-#include "broker/core/row_attributes.h"
-#include "broker/core/topic_settings.h"
+#include "broker/core/tables/row_attributes.h"
+#include "broker/core/topics/topic_settings.h"
 #include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
 #include "protocol/base/ids.h"

@@ -5,7 +5,7 @@
 
 #include <cstring>
 
-#include "broker/core/topic_settings.pb.h"
+#include "broker/core/topics/topic_settings.pb.h"
 
 namespace sluice::broker {
 

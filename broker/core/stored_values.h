@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/core/topic_settings.h"
+#include "broker/core/topics/topic_settings.h"
 #include "protocol/base/check.h"
 #include "protocol/base/error.h"
 #include "protocol/base/ids.h"

@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/core/cluster_view.h"
+#include "broker/core/cluster/cluster_view.h"
 #include "broker/core/registry/discovery_options.h"
 #include "broker/dns/service_targets.h"
 

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "broker/core/cluster_view.h"
+#include "broker/core/cluster/cluster_view.h"
 #include "protocol/base/ids.h"
 
 namespace sluice::broker {

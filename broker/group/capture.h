@@ -16,9 +16,9 @@
 #include <utility>
 #include <vector>
 
-#include "broker/core/latest_records.h"
-#include "broker/core/partition_snapshot.h"
-#include "broker/core/table_snapshot.h"
+#include "broker/core/partition/latest_records.h"
+#include "broker/core/partition/partition_snapshot.h"
+#include "broker/core/tables/table_snapshot.h"
 #include "broker/group/checkpoint_file.h"
 #include "broker/group/partition.h"
 

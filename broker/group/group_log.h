@@ -12,7 +12,7 @@
 #include <optional>
 #include <utility>
 
-#include "broker/core/cluster_view.h"
+#include "broker/core/cluster/cluster_view.h"
 #include "broker/raft/raft_group.h"
 #include "storage/journal/journal.h"
 

@@ -8,8 +8,8 @@
 #include <memory>
 #include <optional>
 
-#include "broker/core/latest_records.h"
-#include "broker/core/partition_state.h"
+#include "broker/core/partition/latest_records.h"
+#include "broker/core/partition/partition_state.h"
 #include "protocol/base/bytes.h"
 #include "protocol/base/unique_function.h"
 #include "storage/log/memory_log.h"

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "broker/core/coordinator_topics.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/group/group_log.h"
 #include "broker/group/share_keeper.h"
-#include "protocol/base/compaction_request.h"
+#include "protocol/platform/compaction_request.h"
 
 namespace sluice::broker {
 

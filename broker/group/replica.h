@@ -17,7 +17,7 @@
 #include <vector>
 
 #include "broker/core/commands.h"
-#include "broker/core/table_state.h"
+#include "broker/core/tables/table_state.h"
 #include "broker/group/appends.h"
 #include "broker/group/capture.h"
 #include "broker/group/deleted_logs.h"

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "broker/core/table_feed.h"
+#include "broker/core/tables/table_feed.h"
 #include "broker/group/replica.h"
 #include "broker/group/share_keeper.h"
 #include "protocol/base/log.h"

@@ -8,9 +8,9 @@
 #include <set>
 #include <string>
 
-#include "broker/core/cluster_time.h"
-#include "broker/core/key_tables.h"
-#include "broker/core/producer_budget.h"
+#include "broker/core/cluster/cluster_time.h"
+#include "broker/core/partition/key_tables.h"
+#include "broker/core/partition/producer_budget.h"
 #include "broker/group/apply_observer.h"
 #include "broker/group/group_counters.h"
 #include "broker/group/partition.h"

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/core/telemetry_share.h"
+#include "broker/core/topics/telemetry_share.h"
 #include "broker/group/group_log.h"
 #include "broker/group/run_entries.h"
 #include "protocol/base/size_text.h"

@@ -1,4 +1,4 @@
-// Keeps the files of each telemetry partition within its share of the disk (broker/core/telemetry_share.h). Retention
+// Keeps the files of each telemetry partition within its share of the disk (broker/core/topics/telemetry_share.h). Retention
 // alone looks too seldom for that. At the leader, a batch that does not fit waits for these steps:
 //
 //   earlier batches are applied -> spill -> the start moves -> checkpoint -> the old files are removed

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "broker/core/locks/lock_rules.h"
-#include "broker/core/table_feed.h"
+#include "broker/core/tables/table_feed.h"
 #include "broker/group/group_log.h"
 
 namespace sluice::broker {

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/core/table_state.h"
+#include "broker/core/tables/table_state.h"
 #include "broker/group/spill.h"
 #include "broker/group/state_machine.h"
 

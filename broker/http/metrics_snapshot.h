@@ -11,7 +11,7 @@
 #include "broker/api/group_lags.h"
 #include "broker/api/registry_stats.h"
 #include "broker/core/balance/balance_report.h"
-#include "broker/core/cluster_health.h"
+#include "broker/core/cluster/cluster_health.h"
 #include "broker/core/console/bucket_figures.h"
 #include "broker/core/console/problem.h"
 #include "broker/core/console/queue_figures.h"

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "broker/api/node_api.h"
-#include "broker/core/coordinator_topics.h"
-#include "broker/core/spread.h"
+#include "broker/core/cluster/spread.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/kafka/call.h"
 
 namespace sluice::broker {

@@ -6,9 +6,9 @@
 
 #include "broker/native/handlers.h"
 #include "broker/native/session.h"
-#include "protocol/base/check_text.h"
 #include "protocol/base/utf8.h"
 #include "protocol/native/session.pb.h"
+#include "protocol/platform/check_text.h"
 #include "protocol/transport/net/address.h"
 
 namespace sluice::broker {

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "broker/native/session.h"
-#include "protocol/base/mesh_names.h"
 #include "protocol/native/mesh.pb.h"
+#include "protocol/platform/mesh_names.h"
 
 namespace sluice::broker {
 

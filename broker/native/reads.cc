@@ -9,9 +9,9 @@
 #include "broker/core/registry/instance_json.h"
 #include "broker/native/session.h"
 #include "broker/native/verifiers.h"
-#include "protocol/base/label.h"
 #include "protocol/native/rows.pb.h"
 #include "protocol/native/session.pb.h"
+#include "protocol/platform/label.h"
 
 namespace sluice::broker {
 namespace {

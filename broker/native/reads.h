@@ -11,7 +11,7 @@
 #include <optional>
 
 #include "broker/api/table_api.h"
-#include "broker/core/config_layers.h"
+#include "broker/core/tables/config_layers.h"
 #include "broker/native/call.h"
 
 namespace sluice::broker {

@@ -7,8 +7,8 @@
 
 #include "broker/native/handlers.h"
 #include "broker/native/session.h"
-#include "protocol/base/route_choice.h"
 #include "protocol/base/utf8.h"
+#include "protocol/platform/route_choice.h"
 
 namespace sluice::broker {
 namespace {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "broker/api/access_api.h"
-#include "broker/core/row_cursor.h"
+#include "broker/core/tables/row_cursor.h"
 
 namespace sluice::broker {
 

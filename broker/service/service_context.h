@@ -18,7 +18,7 @@
 #include "broker/api/certificate_source.h"
 #include "broker/core/access/auth_view.h"
 #include "broker/core/balance/balance_options.h"
-#include "broker/core/cluster_view.h"
+#include "broker/core/cluster/cluster_view.h"
 #include "broker/core/queues/queue_options.h"
 #include "broker/core/transactions/transaction_options.h"
 #include "broker/service/group_options.h"

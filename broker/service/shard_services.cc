@@ -2,8 +2,8 @@
 
 #include <fmt/core.h>
 
-#include "broker/core/coordinator_topics.h"
 #include "broker/core/queues/spool_id.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/group/queue_machine.h"
 #include "broker/service/balance/balance_service.h"
 #include "broker/service/cluster/on_shard.h"

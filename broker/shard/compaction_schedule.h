@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "broker/core/topic_settings.h"
+#include "broker/core/topics/topic_settings.h"
 #include "storage/log/compaction/pass.h"
 
 namespace sluice::broker {
@@ -21,7 +21,7 @@ struct CompactionFacts {
   std::int64_t wall_ms = 0;
   SteadyTime now{0};
   bool may_purge = false;
-  Offset requested_below{0};  ///< see protocol/base/compaction_request.h
+  Offset requested_below{0};  ///< see protocol/platform/compaction_request.h
 };
 
 class CompactionSchedule {

@@ -5,7 +5,7 @@
 #include <charconv>
 #include <utility>
 
-#include "broker/core/cluster_view.h"
+#include "broker/core/cluster/cluster_view.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {

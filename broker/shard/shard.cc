@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "broker/core/queues/spool_id.h"
-#include "broker/core/telemetry_share.h"
+#include "broker/core/topics/telemetry_share.h"
 #include "broker/shard/compactor.h"
 #include "broker/shard/damage/healer.h"
 #include "broker/shard/group_directories.h"

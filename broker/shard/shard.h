@@ -17,9 +17,9 @@
 #include <string>
 #include <vector>
 
-#include "broker/core/clock_watch.h"
-#include "broker/core/damage_report.h"
-#include "broker/core/node_faults.h"
+#include "broker/core/cluster/clock_watch.h"
+#include "broker/core/cluster/node_faults.h"
+#include "broker/core/partition/damage_report.h"
 #include "broker/group/apply_observer.h"
 #include "broker/group/checkpointer.h"
 #include "broker/group/replica.h"

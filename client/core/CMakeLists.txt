@@ -1,5 +1,5 @@
 add_compile_options($<$<CXX_COMPILER_ID:Clang>:-Wthread-safety>)  # mutex.h
-sluice_library(sluice_client DEPENDS sluice_headers PRIVATE sluice_native sluice_net
+sluice_library(sluice_client DEPENDS sluice_headers PRIVATE sluice_platform sluice_native sluice_net
   FAST "cluster.cc connection.cc call_later.cc callback_queue.cc part_errors.cc requests.cc service_call.cc shared_loop.cc thread_runtime.cc platform/balancer.cc"
        producer
        "worker/held_job.cc worker/job*.cc worker/leases.cc worker/node_session.cc"

@@ -90,7 +90,7 @@ struct Core : std::enable_shared_from_this<Core> {
   std::weak_ptr<Handles> handles;                 ///< set before there are handles
   /// The loop's thread.
   const std::shared_ptr<Standings> standings = std::make_shared<Standings>(*runtime);
-  /// The marks of the values that each Config refuses (protocol/base/refusal_mark.h). The loop's thread.
+  /// The marks of the values that each Config refuses (protocol/platform/refusal_mark.h). The loop's thread.
   std::map<const void*, std::vector<std::string>> refused_settings;
   /// Those that are not over, oldest first. The loop's thread.
   std::vector<std::shared_ptr<sluice_transactions::Transaction::Impl>> transactions;

@@ -3,7 +3,7 @@
 #include <unordered_set>
 
 #include "client/images/names.h"
-#include "protocol/base/object_row.h"
+#include "protocol/platform/object_row.h"
 
 namespace sluice::images {
 

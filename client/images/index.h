@@ -3,7 +3,7 @@
 
 #include <sluice/key_value.h>
 
-#include "protocol/base/image_rows.h"
+#include "protocol/platform/image_rows.h"
 
 namespace sluice::images {
 

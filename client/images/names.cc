@@ -5,9 +5,9 @@
 #include <algorithm>
 
 #include "client/images/fault.h"
-#include "protocol/base/row_text.h"
 #include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/row_text.h"
 
 namespace sluice::images {
 

@@ -8,7 +8,7 @@
 #include "client/images/fault.h"
 #include "client/images/names.h"
 #include "client/images/repository.h"
-#include "protocol/base/object_row.h"
+#include "protocol/platform/object_row.h"
 
 namespace sluice::images {
 

@@ -23,7 +23,7 @@ std::string service_label(std::string_view service_name) {
 std::string log_topic(std::string_view service_name) { return std::string(kLogTopics) + service_label(service_name); }
 
 TopicSpec topic_spec(std::string_view topic) {
-  // The broker takes exactly these two sizes as the wish for a share of its budget (broker/core/telemetry_share.h).
+  // The broker takes exactly these two sizes as the wish for a share of its budget (broker/core/topics/telemetry_share.h).
   // An older broker applies them as they are.
   const bool has_spans = topic == kSpanTopic;
   const std::uint64_t partition_bytes = has_spans ? 64U << 20 : 256U << 20;

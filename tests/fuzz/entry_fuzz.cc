@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "broker/core/commands.h"
-#include "broker/core/partition_state.h"
+#include "broker/core/partition/partition_state.h"
 #include "broker/core/queues/queue_snapshot.h"
 #include "broker/core/queues/spool_batch.h"
-#include "broker/core/table_state.h"
+#include "broker/core/tables/table_state.h"
 
 namespace sluice::broker {
 namespace {

@@ -4,9 +4,9 @@
 #include "client/images/manifest.h"
 #include "client/images/names.h"
 #include "protocol/base/check.h"
-#include "protocol/base/image_rows.h"
-#include "protocol/base/object_row.h"
 #include "protocol/base/utf8.h"
+#include "protocol/platform/image_rows.h"
+#include "protocol/platform/object_row.h"
 
 namespace {
 

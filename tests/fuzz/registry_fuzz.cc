@@ -5,7 +5,7 @@
 
 #include "broker/core/registry/instance_json.h"
 #include "broker/core/registry/placement.h"
-#include "broker/core/tables.h"
+#include "broker/core/tables/tables.h"
 #include "broker/http/platform/check_urls.h"
 #include "broker/http/platform/consul_filter.h"
 #include "broker/http/platform/consul_registration.h"

@@ -18,6 +18,7 @@ from links import check_links
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 ORDER = [
     ["protocol/base"],
+    ["protocol/platform"],
     ["protocol/kafka", "protocol/native", "protocol/sasl"],
     ["protocol/peer"],
     ["protocol/transport/net"],
@@ -63,25 +64,25 @@ PUBLIC = "client/include/"
 EXAMPLES = "client/examples/"
 CLI = "client/cli"
 CLI_SEES = (CLI + "/", "client/gateway/definitions/", "client/images/", "client/telemetry/", "protocol/sasl/", "protocol/native/connection_line.h", "broker/core/access/rows.h",
-            "broker/core/console/changes.h", "broker/core/topic_defaults.h", "broker/core/console/record_filter.h", "broker/core/console/phrases.h",
-            "broker/core/access/image_rights.h", "broker/core/access/issuer_rows.h", "broker/core/request_figures.h", "broker/core/schema_rows.h",
-            "broker/core/cluster_view.h", "broker/core/tables.h", "broker/core/telemetry_share.h", "broker/core/topic_settings.h",
+            "broker/core/console/changes.h", "broker/core/topics/topic_defaults.h", "broker/core/console/record_filter.h", "broker/core/console/phrases.h",
+            "broker/core/access/image_rights.h", "broker/core/access/issuer_rows.h", "broker/core/request_figures.h", "broker/core/topics/schema_rows.h",
+            "broker/core/cluster/cluster_view.h", "broker/core/tables/tables.h", "broker/core/topics/telemetry_share.h", "broker/core/topics/topic_settings.h",
             "broker/core/queues/queue_plan.h", "broker/core/queues/queue_rows.h", "broker/core/queues/queue_settings.h",
             "protocol/base/base64.h", "protocol/base/crc32c.h", "protocol/base/histogram.h", "protocol/base/record_batch.h",
-            "protocol/base/partitioner.h", "protocol/base/mesh_choice.h", "protocol/base/route_choice.h", "protocol/base/shell_word.h", "protocol/base/size_text.h",
-            "protocol/base/setting_lists.h", "protocol/base/job_id.h", "protocol/base/reserved_topics.h", "protocol/base/rounded_wait.h",
-            "protocol/base/saved_text.h", "protocol/base/setting_name.h", "protocol/base/topic_pattern.h", "protocol/base/clock.h", "protocol/base/label.h",
-            "protocol/base/bucket_names.h", "protocol/base/bucket_settings.h", "protocol/base/image_rows.h", "protocol/base/object_row.h",
-            "protocol/base/refusal_mark.h", "protocol/base/setting_units.h", "protocol/base/utf8.h", "protocol/base/words.h")
+            "protocol/base/partitioner.h", "protocol/platform/mesh_choice.h", "protocol/platform/route_choice.h", "protocol/base/shell_word.h", "protocol/base/size_text.h",
+            "protocol/platform/setting_lists.h", "protocol/platform/job_id.h", "protocol/platform/reserved_topics.h", "protocol/base/rounded_wait.h",
+            "protocol/base/saved_text.h", "protocol/platform/setting_name.h", "protocol/base/topic_pattern.h", "protocol/base/clock.h", "protocol/platform/label.h",
+            "protocol/platform/bucket_names.h", "protocol/platform/bucket_settings.h", "protocol/platform/image_rows.h", "protocol/platform/object_row.h",
+            "protocol/platform/refusal_mark.h", "protocol/platform/setting_units.h", "protocol/base/utf8.h", "protocol/base/words.h")
 # The agent of the mesh is also a server.
 AGENT = CLI + "/mesh/"
-AGENT_SEES = CLI_SEES + ("protocol/base/check_text.h", "protocol/transport/net/", "protocol/transport/web/")
+AGENT_SEES = CLI_SEES + ("protocol/platform/check_text.h", "protocol/transport/net/", "protocol/transport/web/")
 # libsluice links nothing of the broker.
 LIBRARY = "client/core/"
-LIBRARY_SEES = (LIBRARY, "protocol/base/", "protocol/native/", "protocol/transport/net/")
+LIBRARY_SEES = (LIBRARY, "protocol/base/", "protocol/platform/", "protocol/native/", "protocol/transport/net/")
 # The gateway reaches the broker only through the library's public headers.
 GATEWAY = "client/gateway"
-GATEWAY_SEES = (GATEWAY + "/", "client/images/", "client/telemetry/", "protocol/base/", "protocol/sasl/", "protocol/transport/net/", "protocol/transport/web/",
+GATEWAY_SEES = (GATEWAY + "/", "client/images/", "client/telemetry/", "protocol/base/", "protocol/platform/", "protocol/sasl/", "protocol/transport/net/", "protocol/transport/web/",
                 "broker/core/access/", "protocol/transport/process/")
 PUBLIC_WITH_ASIO = PUBLIC + "sluice/awaitable.h"
 

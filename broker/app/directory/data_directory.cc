@@ -12,7 +12,7 @@
 #include <nlohmann/json.hpp>
 
 #include "broker/app/directory/journal_directory.h"
-#include "broker/core/levels.h"
+#include "broker/core/cluster/levels.h"
 
 namespace sluice::broker {
 namespace {

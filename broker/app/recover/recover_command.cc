@@ -11,7 +11,7 @@
 
 #include "broker/app/directory/journal_directory.h"
 #include "broker/app/recover/recovery.h"
-#include "broker/core/levels.h"
+#include "broker/core/cluster/levels.h"
 #include "protocol/base/random.h"
 #include "protocol/transport/net/event_loop.h"
 

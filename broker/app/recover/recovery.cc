@@ -8,9 +8,9 @@
 #include "broker/app/directory/journal_directory.h"
 #include "broker/app/shard_unit.h"
 #include "broker/core/balance/balance_state_key.h"
-#include "broker/core/coordinator_topics.h"
-#include "broker/core/epoch_history.h"
 #include "broker/core/groups/group_rows.h"
+#include "broker/core/partition/epoch_history.h"
+#include "broker/core/topics/coordinator_topics.h"
 
 namespace sluice::broker {
 namespace {

@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "broker/app/recover/recovery.h"
-#include "broker/core/consumer_group.pb.h"
-#include "broker/core/coordinator_topics.h"
+#include "broker/core/groups/consumer_group.pb.h"
 #include "broker/core/groups/consumer_group_rows.h"
 #include "broker/core/queues/queue_rows.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/group/queue_machine.h"
 
 namespace sluice::broker {

@@ -4,7 +4,7 @@
 #include <fmt/core.h>
 
 #include "broker/app/recover/recovery.h"
-#include "broker/core/coordinator_topics.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/core/transactions/transaction_row.h"
 
 namespace sluice::broker {

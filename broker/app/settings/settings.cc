@@ -16,9 +16,9 @@
 #include "broker/core/registry/instance.h"
 #include "broker/dns/service_targets.h"
 #include "protocol/base/byte_sizes.h"
-#include "protocol/base/label.h"
 #include "protocol/base/log_level.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/label.h"
 #include "protocol/transport/net/address.h"
 #include "protocol/transport/net/certificates.h"
 

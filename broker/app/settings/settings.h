@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
-#include "broker/core/levels.h"
+#include "broker/core/cluster/levels.h"
 #include "broker/core/registry/discovery_options.h"
-#include "broker/core/topic_settings.h"
+#include "broker/core/topics/topic_settings.h"
 #include "broker/http/api/embedded_files.h"
 #include "protocol/base/error.h"
 #include "protocol/base/log.h"

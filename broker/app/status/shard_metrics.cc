@@ -5,7 +5,7 @@
 
 #include "broker/app/node_certificates.h"
 #include "broker/app/shard_unit.h"
-#include "broker/core/telemetry_share.h"
+#include "broker/core/topics/telemetry_share.h"
 #include "broker/service/gather.h"
 #include "broker/service/records/own_figures.h"
 #include "protocol/transport/process/log_writer.h"

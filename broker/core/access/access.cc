@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <map>
 
-#include "broker/core/cluster_view.h"
-#include "broker/core/tables.h"
-#include "protocol/base/label.h"
+#include "broker/core/cluster/cluster_view.h"
+#include "broker/core/tables/tables.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/label.h"
 
 namespace sluice::broker {
 namespace {

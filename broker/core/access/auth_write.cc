@@ -7,7 +7,7 @@
 #include <set>
 
 #include "broker/core/access/issuer_write.h"
-#include "broker/core/tables.h"
+#include "broker/core/tables/tables.h"
 
 namespace sluice::broker {
 namespace {

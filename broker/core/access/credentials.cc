@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "protocol/base/mesh_names.h"
+#include "protocol/platform/mesh_names.h"
 #include "protocol/sasl/client_certificate.h"
 #include "protocol/sasl/outside_token.h"
 

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "broker/core/config_layers.h"
 #include "broker/core/registry/events.h"
 #include "broker/core/registry/instance.h"
-#include "broker/core/tables.h"
+#include "broker/core/tables/config_layers.h"
+#include "broker/core/tables/tables.h"
 
 namespace sluice::broker {
 namespace {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/core/group_row.h"
+#include "broker/core/cluster/group_row.h"
 #include "protocol/base/clock.h"
 
 namespace sluice::broker {

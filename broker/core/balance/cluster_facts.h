@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "broker/core/balance/balance_options.h"
-#include "broker/core/cluster_view.h"
+#include "broker/core/cluster/cluster_view.h"
 
 namespace sluice::broker {
 

@@ -3,7 +3,7 @@
 #include <set>
 #include <tuple>
 
-#include "broker/core/cluster_view.h"
+#include "broker/core/cluster/cluster_view.h"
 
 namespace sluice::broker {
 namespace {

@@ -6,10 +6,10 @@
 #include <map>
 #include <set>
 
-#include "broker/core/cluster_view.h"
+#include "broker/core/cluster/cluster_view.h"
 #include "broker/core/console/figures.h"
-#include "protocol/base/bucket_settings.h"
 #include "protocol/base/size_text.h"
+#include "protocol/platform/bucket_settings.h"
 
 namespace sluice::broker {
 namespace {

@@ -1,4 +1,4 @@
-// The buckets among the topics, with their limits and sizes. protocol/base/bucket_names.h says which topics form one.
+// The buckets among the topics, with their limits and sizes. protocol/platform/bucket_names.h says which topics form one.
 // Pure. Owners: Survey, and the console's handlers.
 #pragma once
 

@@ -4,10 +4,10 @@
 #include <tuple>
 #include <utility>
 
-#include "protocol/base/bucket_names.h"
-#include "protocol/base/image_rows.h"
-#include "protocol/base/object_row.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/bucket_names.h"
+#include "protocol/platform/image_rows.h"
+#include "protocol/platform/object_row.h"
 
 namespace sluice::broker {
 namespace {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <functional>
 
-#include "broker/core/cluster_words.h"
+#include "broker/core/cluster/cluster_words.h"
 #include "broker/core/console/phrases.h"
 #include "protocol/base/byte_sizes.h"
 #include "protocol/base/size_text.h"

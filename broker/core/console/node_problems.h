@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/core/cluster_health.h"
+#include "broker/core/cluster/cluster_health.h"
 #include "broker/core/console/certificate_faults.h"
 #include "broker/core/console/issuer_state.h"
 #include "broker/core/console/problem.h"

@@ -6,7 +6,7 @@
 #include <array>
 #include <set>
 
-#include "broker/core/cluster_words.h"
+#include "broker/core/cluster/cluster_words.h"
 #include "broker/core/console/group_problem.h"
 #include "broker/core/console/node_problems.h"
 #include "broker/core/console/phrases.h"

@@ -2,7 +2,7 @@
 // (node_problems.h), and those that need the figures of the whole cluster or their history. Pure.
 #pragma once
 
-#include "broker/core/cluster_view.h"
+#include "broker/core/cluster/cluster_view.h"
 #include "broker/core/console/figures.h"
 #include "broker/core/console/problem.h"
 

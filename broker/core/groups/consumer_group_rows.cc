@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <limits>
 
-#include "broker/core/consumer_group.pb.h"
+#include "broker/core/groups/consumer_group.pb.h"
 #include "broker/core/stored_values.h"
 #include "protocol/base/bytes.h"
 

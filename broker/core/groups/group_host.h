@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "broker/core/access/auth_view.h"
-#include "broker/core/cluster_view.h"
+#include "broker/core/cluster/cluster_view.h"
 #include "broker/core/groups/group_facts.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/unique_function.h"

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/core/consumer_group.pb.h"
+#include "broker/core/groups/consumer_group.pb.h"
 #include "broker/core/groups/group_host.h"
 #include "broker/core/groups/group_members.h"
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/core/table_view.h"
+#include "broker/core/tables/table_view.h"
 
 namespace sluice::broker {
 

@@ -1,6 +1,6 @@
 #include "broker/core/locks/lock_index.h"
 
-#include "broker/core/tables.h"
+#include "broker/core/tables/tables.h"
 
 namespace sluice::broker {
 

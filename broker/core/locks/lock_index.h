@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/core/row_attributes.h"
+#include "broker/core/tables/row_attributes.h"
 
 namespace sluice::broker {
 

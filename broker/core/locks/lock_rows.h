@@ -18,7 +18,7 @@
 #include "broker/core/access/login.h"
 #include "broker/core/locks/lock_request.pb.h"
 #include "broker/core/registry/registry_view.h"
-#include "broker/core/table_view.h"
+#include "broker/core/tables/table_view.h"
 #include "protocol/base/clock.h"
 
 namespace sluice::broker {

@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/core/offset_ranges.h"
+#include "broker/core/partition/offset_ranges.h"
 #include "broker/core/queues/queue_types.h"
 
 namespace sluice::broker {

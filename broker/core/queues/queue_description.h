@@ -8,7 +8,7 @@
 
 #include "broker/core/queues/led_queues.pb.h"
 #include "broker/core/queues/queue_view.h"
-#include "broker/core/topic_settings.h"
+#include "broker/core/topics/topic_settings.h"
 
 namespace sluice::broker {
 

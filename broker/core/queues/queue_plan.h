@@ -9,7 +9,7 @@
 #include <optional>
 #include <string>
 
-#include "broker/core/cluster_view.h"
+#include "broker/core/cluster/cluster_view.h"
 #include "broker/core/queues/queue_order.pb.h"
 
 namespace sluice::broker {

@@ -6,9 +6,9 @@
 #include <charconv>
 #include <utility>
 
-#include "broker/core/comma_list.h"
-#include "protocol/base/setting_units.h"
+#include "broker/core/topics/comma_list.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/setting_units.h"
 
 namespace sluice::broker {
 namespace {

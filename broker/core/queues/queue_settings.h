@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "broker/core/queues/queue_view.h"
-#include "broker/core/topic_settings.h"
+#include "broker/core/topics/topic_settings.h"
 
 namespace sluice::broker {
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/core/cluster_view.h"
+#include "broker/core/cluster/cluster_view.h"
 #include "broker/core/queues/queue_rows.h"
 
 namespace sluice::broker {

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <limits>
 
-#include "broker/core/topic_settings.h"
+#include "broker/core/topics/topic_settings.h"
 #include "protocol/base/ids.h"
 
 namespace sluice::broker {

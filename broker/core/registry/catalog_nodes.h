@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/core/cluster_view.h"
+#include "broker/core/cluster/cluster_view.h"
 #include "broker/core/registry/registry_view.h"
 
 namespace sluice::broker {

@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "broker/core/registry/networks.h"
-#include "protocol/base/label.h"
 #include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/label.h"
 
 namespace sluice::broker {
 namespace {

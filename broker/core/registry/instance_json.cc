@@ -6,7 +6,7 @@
 #include <charconv>
 #include <nlohmann/json.hpp>
 
-#include "broker/core/tables.h"
+#include "broker/core/tables/tables.h"
 
 namespace sluice::broker {
 namespace {

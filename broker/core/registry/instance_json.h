@@ -8,7 +8,7 @@
 #include "broker/core/registry/instance.h"
 #include "broker/core/registry/policy_row.h"
 #include "broker/core/registry/rollout.h"
-#include "protocol/base/route_choice.h"
+#include "protocol/platform/route_choice.h"
 
 namespace sluice::broker {
 

@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <string>
 
-#include "protocol/base/mesh_choice.h"
+#include "protocol/platform/mesh_choice.h"
 
 namespace sluice::broker {
 

@@ -7,8 +7,8 @@
 #include "broker/core/registry/instance_json.h"
 #include "broker/core/registry/networks.h"
 #include "protocol/base/log.h"
-#include "protocol/base/refusal_mark.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/refusal_mark.h"
 
 namespace sluice::broker {
 namespace {

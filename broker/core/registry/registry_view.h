@@ -13,7 +13,7 @@
 
 #include "broker/core/registry/instance.h"
 #include "broker/core/registry/policy_row.h"
-#include "broker/core/table_view.h"
+#include "broker/core/tables/table_view.h"
 
 namespace sluice::broker {
 

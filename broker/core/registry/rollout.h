@@ -6,7 +6,7 @@
 #include <string>
 
 #include "protocol/base/clock.h"
-#include "protocol/base/route_choice.h"
+#include "protocol/platform/route_choice.h"
 
 namespace sluice::broker {
 

@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/core/latest_records.h"
+#include "broker/core/partition/latest_records.h"
 #include "protocol/base/clock.h"
 
 namespace sluice::broker {

@@ -8,7 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "protocol/base/base64.h"
-#include "protocol/base/setting_units.h"
+#include "protocol/platform/setting_units.h"
 
 namespace sluice::broker {
 namespace {

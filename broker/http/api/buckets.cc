@@ -3,7 +3,7 @@
 
 #include "broker/core/registry/registry_view.h"
 #include "broker/http/api/api_call.h"
-#include "protocol/base/bucket_names.h"
+#include "protocol/platform/bucket_names.h"
 
 namespace sluice::broker {
 namespace {

@@ -2,10 +2,10 @@
 #include <fmt/core.h>
 
 #include "broker/core/balance/visible_notes.h"
-#include "broker/core/cluster_words.h"
+#include "broker/core/cluster/cluster_words.h"
+#include "broker/core/cluster/node_changes.h"
 #include "broker/core/console/phrases.h"
 #include "broker/core/console/problems.h"
-#include "broker/core/node_changes.h"
 #include "broker/core/queues/queue_rows.h"
 #include "broker/http/api/plan.h"
 #include "protocol/base/version.h"

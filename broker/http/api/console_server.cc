@@ -2,7 +2,7 @@
 
 #include <fmt/core.h>
 
-#include "broker/core/tables.h"
+#include "broker/core/tables/tables.h"
 #include "broker/http/platform/browser_guard.h"
 #include "broker/http/platform/credentials.h"
 

@@ -5,9 +5,9 @@
 #include "broker/core/console/phrases.h"
 #include "broker/core/queues/job_states.h"
 #include "broker/http/api/plan.h"
-#include "protocol/base/job_id.h"
 #include "protocol/base/record_stream.h"
 #include "protocol/base/shell_word.h"
+#include "protocol/platform/job_id.h"
 
 namespace sluice::broker {
 namespace {

@@ -9,7 +9,7 @@
 #include "broker/core/console/phrases.h"
 #include "broker/core/registry/instance_json.h"
 #include "broker/core/request_figures.h"
-#include "broker/core/tables.h"
+#include "broker/core/tables/tables.h"
 #include "broker/http/api/plan.h"
 #include "protocol/base/shell_word.h"
 #include "protocol/base/words.h"

@@ -1,15 +1,15 @@
 // The configuration of services, and the changes of the whole cluster.
 #include <fmt/core.h>
 
-#include "broker/core/config_layers.h"
 #include "broker/core/registry/registry_view.h"
-#include "broker/core/tables.h"
+#include "broker/core/tables/config_layers.h"
+#include "broker/core/tables/tables.h"
 #include "broker/http/api/plan.h"
-#include "protocol/base/refusal_mark.h"
-#include "protocol/base/setting_lists.h"
 #include "protocol/base/shell_word.h"
 #include "protocol/base/size_text.h"
 #include "protocol/base/utf8.h"
+#include "protocol/platform/refusal_mark.h"
+#include "protocol/platform/setting_lists.h"
 
 namespace sluice::broker {
 namespace {

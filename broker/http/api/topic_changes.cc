@@ -3,11 +3,11 @@
 
 #include "broker/api/topic_api.h"
 #include "broker/core/console/phrases.h"
-#include "broker/core/telemetry_share.h"
+#include "broker/core/topics/telemetry_share.h"
 #include "broker/http/api/plan.h"
-#include "protocol/base/bucket_names.h"
 #include "protocol/base/shell_word.h"
 #include "protocol/base/size_text.h"
+#include "protocol/platform/bucket_names.h"
 
 namespace sluice::broker {
 namespace {

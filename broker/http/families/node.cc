@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <array>
 
-#include "broker/core/cluster_words.h"
+#include "broker/core/cluster/cluster_words.h"
 #include "broker/http/families/family.h"
 #include "protocol/base/version.h"
 

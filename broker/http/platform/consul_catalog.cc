@@ -6,8 +6,8 @@
 
 #include "broker/core/registry/catalog_nodes.h"
 #include "broker/http/platform/instance_list.h"
-#include "protocol/base/label.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/label.h"
 
 namespace sluice::broker {
 namespace {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "broker/core/cluster_health.h"
+#include "broker/core/cluster/cluster_health.h"
 #include "broker/core/registry/catalog_nodes.h"
 #include "broker/http/platform/call.h"
 #include "broker/http/platform/consul_shapes.h"

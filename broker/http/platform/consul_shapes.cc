@@ -5,7 +5,7 @@
 #include "broker/core/registry/catalog_nodes.h"
 #include "broker/http/platform/json.h"
 #include "protocol/base/hash.h"
-#include "protocol/base/route_choice.h"
+#include "protocol/platform/route_choice.h"
 
 namespace sluice::broker {
 namespace {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "broker/api/table_api.h"
-#include "broker/core/cluster_view.h"
+#include "broker/core/cluster/cluster_view.h"
 
 namespace sluice::broker {
 

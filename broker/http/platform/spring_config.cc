@@ -8,11 +8,11 @@
 #include <ranges>
 #include <span>
 
-#include "broker/core/config_layers.h"
+#include "broker/core/tables/config_layers.h"
 #include "broker/http/platform/call.h"
 #include "broker/http/platform/spring_files.h"
-#include "protocol/base/setting_lists.h"
-#include "protocol/base/setting_name.h"
+#include "protocol/platform/setting_lists.h"
+#include "protocol/platform/setting_name.h"
 
 namespace sluice::broker {
 namespace {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <string_view>
 
-#include "broker/core/levels.h"
+#include "broker/core/cluster/levels.h"
 #include "broker/kafka/handlers.h"
 
 namespace sluice::broker {

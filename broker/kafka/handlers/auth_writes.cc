@@ -4,7 +4,7 @@
 #include <memory>
 #include <set>
 
-#include "broker/core/tables.h"
+#include "broker/core/tables/tables.h"
 
 namespace sluice::broker {
 namespace {

@@ -7,7 +7,7 @@
 #include "broker/api/node_api.h"
 #include "broker/api/queue_api.h"
 #include "broker/api/topic_api.h"
-#include "broker/core/topic_defaults.h"
+#include "broker/core/topics/topic_defaults.h"
 #include "broker/kafka/handlers/config_requests.h"
 #include "protocol/base/words.h"
 

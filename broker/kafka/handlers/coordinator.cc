@@ -3,7 +3,7 @@
 // A node coordinates the groups and transactional ids of the partitions that it leads.
 #include "broker/api/group_api.h"
 #include "broker/api/transaction_api.h"
-#include "broker/core/coordinator_topics.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/kafka/handlers.h"
 #include "broker/kafka/leader_hints.h"
 #include "protocol/kafka/find_coordinator.h"

@@ -6,7 +6,7 @@
 #include <set>
 
 #include "broker/api/topic_api.h"
-#include "broker/core/coordinator_topics.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/kafka/authorized_operations.h"
 #include "broker/kafka/handlers.h"
 #include "broker/kafka/leader_hints.h"

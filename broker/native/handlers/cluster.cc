@@ -1,7 +1,7 @@
 // CLUSTER_STATUS and CHANGE_CLUSTER: the nodes of the cluster.
 #include "broker/api/node_api.h"
-#include "broker/core/cluster_words.h"
-#include "broker/core/levels.h"
+#include "broker/core/cluster/cluster_words.h"
+#include "broker/core/cluster/levels.h"
 #include "broker/native/handlers.h"
 #include "protocol/base/utf8.h"
 #include "protocol/native/cluster.pb.h"

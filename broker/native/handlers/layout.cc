@@ -5,8 +5,8 @@
 #include <set>
 
 #include "broker/api/topic_api.h"
-#include "broker/core/coordinator_topics.h"
-#include "broker/core/telemetry_share.h"
+#include "broker/core/topics/coordinator_topics.h"
+#include "broker/core/topics/telemetry_share.h"
 #include "broker/native/handlers.h"
 #include "broker/native/session.h"
 #include "protocol/base/topic_pattern.h"

@@ -4,7 +4,7 @@
 
 #include "broker/api/node_api.h"
 #include "broker/api/topic_api.h"
-#include "broker/core/topic_defaults.h"
+#include "broker/core/topics/topic_defaults.h"
 #include "broker/native/handlers.h"
 #include "protocol/base/log_level.h"
 #include "protocol/native/live_settings.pb.h"

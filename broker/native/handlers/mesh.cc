@@ -1,8 +1,8 @@
 // The questions about the mesh. mesh_follows.h has FOLLOW_MESH.
 #include "broker/native/handlers.h"
 #include "broker/native/mesh_follows.h"
-#include "protocol/base/mesh_names.h"
 #include "protocol/native/mesh.pb.h"
+#include "protocol/platform/mesh_names.h"
 
 namespace sluice::broker {
 namespace {

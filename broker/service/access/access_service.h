@@ -9,7 +9,7 @@
 #include <optional>
 #include <vector>
 
-#include "broker/core/table_view.h"
+#include "broker/core/tables/table_view.h"
 #include "broker/service/access/key_fetcher.h"
 #include "broker/service/access/key_waits.h"
 #include "broker/service/access/logins.h"

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "broker/service/tables/platform_service.h"
-#include "protocol/base/mesh_names.h"
+#include "protocol/platform/mesh_names.h"
 
 namespace sluice::broker {
 

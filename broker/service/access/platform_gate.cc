@@ -3,7 +3,7 @@
 #include <set>
 
 #include "broker/core/access/row_rights.h"
-#include "broker/core/tables.h"
+#include "broker/core/tables/tables.h"
 #include "broker/service/access/sieve.h"
 #include "broker/service/tables/row_checks.h"
 #include "protocol/base/words.h"

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "broker/core/balance/cluster_plan.h"
-#include "broker/core/table_state.h"
+#include "broker/core/tables/table_state.h"
 #include "broker/service/balance/cluster_watch.h"
 #include "broker/service/cluster/question_handlers.h"
 

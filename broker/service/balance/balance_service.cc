@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "broker/core/levels.h"
+#include "broker/core/cluster/levels.h"
 #include "broker/service/balance/balance_loop.h"
 #include "broker/service/balance/usage_meter.h"
 #include "broker/service/cluster/table_client.h"

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "broker/core/levels.h"
+#include "broker/core/cluster/levels.h"
 #include "broker/service/balance/balance.pb.h"
 #include "broker/service/balance/balance_codec.h"
 #include "broker/service/cluster/members.h"

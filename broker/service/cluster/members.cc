@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "broker/core/balance/cluster_plan.h"
-#include "broker/core/levels.h"
-#include "broker/core/table_feed.h"
+#include "broker/core/cluster/levels.h"
+#include "broker/core/tables/table_feed.h"
 #include "broker/service/cluster/own_replicas.h"
 #include "broker/service/cluster/steering.h"
 #include "broker/shard/shard.h"

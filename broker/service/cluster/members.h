@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/core/node_changes.h"
+#include "broker/core/cluster/node_changes.h"
 #include "broker/service/cluster/fault_reports.h"
 #include "broker/service/cluster/leaders.h"
 #include "broker/service/cluster/shard_links.h"

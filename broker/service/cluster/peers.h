@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "broker/core/cluster_time.h"
-#include "broker/core/cluster_view.h"
+#include "broker/core/cluster/cluster_time.h"
+#include "broker/core/cluster/cluster_view.h"
 #include "protocol/base/bytes.h"
 #include "protocol/base/unique_function.h"
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "broker/core/levels.h"
+#include "broker/core/cluster/levels.h"
 #include "broker/service/cluster/question_handlers.h"
 #include "broker/shard/shard.h"
 

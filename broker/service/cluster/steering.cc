@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/core/levels.h"
+#include "broker/core/cluster/levels.h"
 #include "broker/service/cluster/membership.pb.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/log.h"

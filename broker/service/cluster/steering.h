@@ -7,7 +7,7 @@
 #include <memory>
 #include <set>
 
-#include "broker/core/group_plan.h"
+#include "broker/core/cluster/group_plan.h"
 #include "broker/service/cluster/leaders.h"
 
 namespace sluice::broker {

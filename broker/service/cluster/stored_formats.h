@@ -4,7 +4,7 @@
 
 #include <string_view>
 
-#include "broker/core/levels.h"
+#include "broker/core/cluster/levels.h"
 #include "broker/service/service_context.h"
 
 namespace sluice::broker {

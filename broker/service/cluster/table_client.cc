@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/core/coordinator_topics.h"
-#include "broker/core/tables.h"
+#include "broker/core/tables/tables.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/service/cluster/leaders.h"
 #include "broker/shard/shard.h"
 

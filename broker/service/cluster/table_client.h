@@ -1,5 +1,5 @@
 // The services' access to tables. A table is a map of rows that every replica of its group
-// holds (broker/core/table_state.h). Any service on any shard can write to it under
+// holds (broker/core/tables/table_state.h). Any service on any shard can write to it under
 // conditions, and can follow its content.
 //
 // A typed view, for example ClusterView, is a class that a follower fills with rows. Every
@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "broker/core/commands.h"
-#include "broker/core/table_state.h"
+#include "broker/core/tables/table_state.h"
 #include "broker/service/service_context.h"
 
 namespace sluice::broker {

@@ -5,12 +5,12 @@
 #include <algorithm>
 
 #include "broker/api/access_api.h"
-#include "broker/core/coordinator_topics.h"
 #include "broker/core/stored_values.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/service/balance/balancer.h"
 #include "broker/service/cluster/members.h"
 #include "broker/service/search/search_service.h"
-#include "protocol/base/bucket_names.h"
+#include "protocol/platform/bucket_names.h"
 
 namespace sluice::broker {
 namespace {

@@ -6,7 +6,7 @@
 #include "broker/core/console/backlog.h"
 #include "broker/core/console/lag_cause.h"
 #include "broker/core/console/phrases.h"
-#include "broker/core/coordinator_topics.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/service/cluster/leaders.h"
 #include "broker/service/console/inspection.h"
 #include "broker/service/console/survey.h"

@@ -7,7 +7,7 @@
 #include <tuple>
 
 #include "broker/api/open_transactions.h"
-#include "broker/core/coordinator_topics.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/service/console/inspection.h"
 #include "broker/service/records/log_figures.h"
 #include "broker/service/shard_services.h"

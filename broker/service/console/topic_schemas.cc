@@ -2,10 +2,10 @@
 
 #include <fmt/core.h>
 
+#include "broker/core/cluster/levels.h"
 #include "broker/core/console/schema_row.pb.h"
-#include "broker/core/levels.h"
-#include "broker/core/schema_rows.h"
 #include "broker/core/stored_values.h"
+#include "broker/core/topics/schema_rows.h"
 #include "broker/service/cluster/leaders.h"
 #include "broker/service/cluster/on_shard.h"
 #include "broker/service/cluster/table_client.h"

@@ -1,8 +1,8 @@
-// Reads and writes the schemas of topics (broker/core/schema_rows.h). The broker only keeps their texts, and the browser
+// Reads and writes the schemas of topics (broker/core/topics/schema_rows.h). The broker only keeps their texts, and the browser
 // parses them. Both calls run on any thread, and call `done` there. The caller has checked the rights.
 #pragma once
 
-#include "broker/core/row_attributes.h"
+#include "broker/core/tables/row_attributes.h"
 #include "broker/service/service_context.h"
 #include "protocol/native/inspection.pb.h"
 

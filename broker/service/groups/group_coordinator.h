@@ -20,7 +20,7 @@
 #include "broker/core/groups/classic_group.h"
 #include "broker/core/groups/consumer_group.h"
 #include "broker/core/groups/member_history.h"
-#include "broker/core/latest_records.h"
+#include "broker/core/partition/latest_records.h"
 #include "broker/group/replica.h"
 #include "broker/service/groups/group_lags.h"
 #include "broker/service/groups/group_time.h"

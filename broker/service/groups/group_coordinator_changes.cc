@@ -8,8 +8,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/core/cluster/levels.h"
 #include "broker/core/groups/consumer_protocol.h"
-#include "broker/core/levels.h"
 #include "broker/service/groups/group_coordinator.h"
 #include "protocol/base/log.h"
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <functional>
 
-#include "broker/core/coordinator_topics.h"
-#include "broker/core/spread.h"
+#include "broker/core/cluster/spread.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/service/gather.h"
 #include "broker/service/groups/share_groups.h"
 #include "broker/service/records/verification.h"

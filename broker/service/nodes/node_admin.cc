@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "broker/core/coordinator_topics.h"
-#include "broker/core/levels.h"
+#include "broker/core/cluster/levels.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/service/balance/balancer.h"
 #include "broker/service/cluster/on_shard.h"
 #include "broker/service/nodes/quorum.h"

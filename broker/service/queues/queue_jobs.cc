@@ -4,9 +4,9 @@
 
 #include <utility>
 
-#include "broker/core/coordinator_topics.h"
-#include "broker/core/partition_limit.h"
+#include "broker/core/cluster/partition_limit.h"
 #include "broker/core/queues/queue_rows.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/service/cluster/stored_formats.h"
 #include "broker/service/queues/queue_questions.h"
 #include "protocol/base/log.h"

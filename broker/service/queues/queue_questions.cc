@@ -3,7 +3,7 @@
 #include <memory>
 #include <utility>
 
-#include "broker/core/coordinator_topics.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/service/cluster/leaders.h"
 #include "broker/service/groups/group_service.h"
 #include "broker/service/groups/share_groups.h"

@@ -1,6 +1,6 @@
 #include "broker/service/records/condition_check.h"
 
-#include "broker/core/levels.h"
+#include "broker/core/cluster/levels.h"
 
 namespace sluice::broker {
 

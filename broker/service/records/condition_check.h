@@ -1,7 +1,7 @@
-// Says whether a batch may have a condition. Its leader checks the condition itself (broker/core/key_tables.h).
+// Says whether a batch may have a condition. Its leader checks the condition itself (broker/core/partition/key_tables.h).
 #pragma once
 
-#include "broker/core/topic_settings.h"
+#include "broker/core/topics/topic_settings.h"
 #include "broker/service/service_context.h"
 #include "protocol/base/record_batch.h"
 

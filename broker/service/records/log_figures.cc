@@ -8,7 +8,7 @@
 #include <numeric>
 #include <utility>
 
-#include "broker/core/spread.h"
+#include "broker/core/cluster/spread.h"
 #include "broker/service/ask_leaders.h"
 #include "broker/service/cluster/peers.h"
 #include "broker/service/cluster/question_handlers.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "broker/core/levels.h"
+#include "broker/core/cluster/levels.h"
 #include "broker/service/cluster/question_handlers.h"
 #include "broker/shard/shard.h"
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "broker/core/coordinator_topics.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/core/transactions/transaction_row.h"
 #include "broker/service/cluster/leaders.h"
 #include "broker/service/cluster/stored_formats.h"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/core/levels.h"
+#include "broker/core/cluster/levels.h"
 #include "broker/core/registry/events.h"
 #include "broker/core/registry/instance_json.h"
 #include "protocol/base/words.h"

@@ -7,7 +7,7 @@
 #include <string>
 #include <unordered_map>
 
-#include "broker/core/tables.h"
+#include "broker/core/tables/tables.h"
 
 namespace sluice::broker {
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "broker/shard/shard.h"
-#include "protocol/base/label.h"
+#include "protocol/platform/label.h"
 
 namespace sluice::broker {
 namespace {

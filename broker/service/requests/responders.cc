@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocol/base/label.h"
+#include "protocol/platform/label.h"
 
 namespace sluice::broker {
 namespace {

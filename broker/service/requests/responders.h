@@ -21,7 +21,7 @@
 #include "broker/api/request_api.h"
 #include "broker/service/requests/deadline_queue.h"
 #include "broker/service/service_context.h"
-#include "protocol/base/route_choice.h"
+#include "protocol/platform/route_choice.h"
 
 namespace sluice::broker {
 

@@ -1,7 +1,7 @@
 #include "broker/service/search/bucket_listings.h"
 
 #include "broker/service/records/offset_service.h"
-#include "protocol/base/bucket_names.h"
+#include "protocol/platform/bucket_names.h"
 
 namespace sluice::broker {
 namespace {

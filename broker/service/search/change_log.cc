@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "broker/core/table_feed.h"
+#include "broker/core/tables/table_feed.h"
 #include "broker/service/records/offset_service.h"
 #include "protocol/base/words.h"
 

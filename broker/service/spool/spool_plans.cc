@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <map>
 
-#include "broker/core/spread.h"
+#include "broker/core/cluster/spread.h"
 #include "broker/group/queue_machine.h"
 #include "broker/service/spool/spool_mover.h"
 #include "broker/shard/shard.h"

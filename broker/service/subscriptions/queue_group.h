@@ -15,7 +15,7 @@
 #include <tuple>
 #include <vector>
 
-#include "broker/core/offset_ranges.h"
+#include "broker/core/partition/offset_ranges.h"
 #include "broker/service/subscriptions/queue_groups.h"
 #include "broker/service/subscriptions/split_batch.h"
 

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/core/offset_ranges.h"
+#include "broker/core/partition/offset_ranges.h"
 #include "broker/service/questions.pb.h"
 #include "broker/service/service_context.h"
 

@@ -7,7 +7,7 @@
 #include <optional>
 #include <vector>
 
-#include "broker/core/offset_ranges.h"
+#include "broker/core/partition/offset_ranges.h"
 #include "protocol/base/bytes.h"
 #include "protocol/base/record_batch.h"
 

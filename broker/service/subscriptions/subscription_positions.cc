@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/core/epoch_history.h"
+#include "broker/core/partition/epoch_history.h"
 #include "broker/group/replica.h"
 #include "broker/service/ask_leaders.h"
 #include "broker/service/records/offset_service.h"

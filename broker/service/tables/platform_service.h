@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "broker/api/table_api.h"
-#include "broker/core/prefix_index.h"
+#include "broker/core/tables/prefix_index.h"
 #include "broker/service/tables/table_home.h"
 
 namespace sluice::broker {

@@ -3,7 +3,7 @@
 
 #include "broker/api/table_api.h"
 #include "broker/core/commands.h"
-#include "broker/core/table_view.h"
+#include "broker/core/tables/table_view.h"
 
 namespace sluice::broker {
 

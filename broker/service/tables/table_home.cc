@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/core/levels.h"
+#include "broker/core/cluster/levels.h"
 #include "broker/core/locks/lock_rules.h"
-#include "broker/core/table_feed.h"
+#include "broker/core/tables/table_feed.h"
 #include "broker/service/cluster/leaders.h"
 #include "broker/service/tables/platform_service.h"
 #include "broker/shard/shard.h"

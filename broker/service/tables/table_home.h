@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/core/table_view.h"
+#include "broker/core/tables/table_view.h"
 #include "broker/service/cluster/table_client.h"
 
 namespace sluice::broker {

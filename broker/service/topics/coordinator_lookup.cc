@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "broker/core/coordinator_topics.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/service/topics/topic_service.h"
 
 namespace sluice::broker {

@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "broker/core/levels.h"
-#include "broker/core/topic_defaults.h"
+#include "broker/core/cluster/levels.h"
+#include "broker/core/topics/topic_defaults.h"
 #include "broker/service/cluster/on_shard.h"
 #include "broker/service/topics/compaction_level.h"
 #include "broker/service/topics/topic_service.h"

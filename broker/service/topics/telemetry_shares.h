@@ -12,7 +12,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/core/telemetry_share.h"
+#include "broker/core/topics/telemetry_share.h"
 #include "broker/service/topics/topic_jobs.h"
 
 namespace sluice::broker {

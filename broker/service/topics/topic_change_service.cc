@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "broker/core/partition_limit.h"
+#include "broker/core/cluster/partition_limit.h"
 #include "broker/service/topics/ask_controller.h"
 #include "broker/service/topics/compaction_level.h"
 #include "broker/service/topics/telemetry_shares.h"

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/core/partition_limit.h"
-#include "broker/core/schema_rows.h"
-#include "broker/core/topic_author.h"
+#include "broker/core/cluster/partition_limit.h"
+#include "broker/core/topics/schema_rows.h"
+#include "broker/core/topics/topic_author.h"
 #include "broker/service/cluster/leaders.h"
 #include "broker/service/records/offset_service.h"
 #include "broker/shard/shard.h"

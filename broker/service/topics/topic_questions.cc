@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/core/coordinator_topics.h"
 #include "broker/core/stored_values.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/service/topics/topic_change_service.h"
 #include "broker/service/topics/topic_service.h"
 

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "broker/core/commands.h"
-#include "broker/core/coordinator_topics.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/service/topics/ask_controller.h"
 #include "broker/service/topics/compaction_level.h"
 #include "broker/service/topics/telemetry_shares.h"

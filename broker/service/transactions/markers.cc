@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "broker/core/coordinator_topics.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/service/cluster/leaders.h"
 #include "broker/service/cluster/on_shard.h"
 #include "broker/service/records/verification.h"

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "broker/core/coordinator_topics.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/group/replica.h"
 #include "broker/service/transactions/markers.h"
 #include "broker/service/transactions/transaction_questions.h"

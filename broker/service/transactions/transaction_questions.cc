@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <set>
 
-#include "broker/core/coordinator_topics.h"
 #include "broker/core/groups/topic_expression.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/service/gather.h"
 #include "broker/service/records/verification.h"
 #include "broker/service/transactions/transaction_coordinator.h"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/core/coordinator_topics.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/service/cluster/stored_formats.h"
 #include "broker/service/gather.h"
 #include "broker/service/records/producer_id_service.h"

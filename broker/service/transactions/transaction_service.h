@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "broker/api/transaction_api.h"
-#include "broker/core/clock_watch.h"
+#include "broker/core/cluster/clock_watch.h"
 #include "broker/service/service_context.h"
 #include "broker/service/topics/coordinator_lookup.h"
 #include "broker/service/transactions/orphan_watch.h"

@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
+#include "broker/core/cluster/spread.h"
 #include "broker/core/queues/board_figures.h"
 #include "broker/core/queues/job_intake.h"
-#include "broker/core/spread.h"
 #include "broker/group/queue_machine.h"
 #include "broker/group/replica.h"
 #include "broker/service/spool/spool.h"

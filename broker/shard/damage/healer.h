@@ -10,7 +10,7 @@
 #include <string>
 #include <utility>
 
-#include "broker/core/damage_report.h"
+#include "broker/core/partition/damage_report.h"
 #include "broker/shard/damage/damage_marks.h"
 #include "broker/shard/damage/repair_source.h"
 #include "broker/shard/damage/scrubber.h"

@@ -5,7 +5,7 @@
 #include <deque>
 #include <vector>
 
-#include "broker/core/damage_report.h"
+#include "broker/core/partition/damage_report.h"
 #include "broker/shard/damage/batch_search.h"
 
 namespace sluice::broker {

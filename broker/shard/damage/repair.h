@@ -15,7 +15,7 @@
 #include <memory>
 #include <vector>
 
-#include "broker/core/damage_report.h"
+#include "broker/core/partition/damage_report.h"
 #include "broker/shard/damage/batch_search.h"
 #include "storage/log/compaction/segment_writer.h"
 

@@ -1,7 +1,7 @@
 // `sluice export`.
 #include <fmt/core.h>
 
-#include "broker/core/telemetry_share.h"
+#include "broker/core/topics/telemetry_share.h"
 #include "client/cli/apply/kinds.h"
 #include "client/cli/auth/auth.h"
 #include "client/cli/gateway/gateway_set.h"

@@ -7,9 +7,9 @@
 #include "client/cli/apply/kinds.h"
 #include "client/cli/cluster/changes.h"
 #include "client/cli/config/config.h"
-#include "protocol/base/bucket_names.h"
 #include "protocol/base/shell_word.h"
 #include "protocol/native/connection_line.h"
+#include "protocol/platform/bucket_names.h"
 
 namespace sluice::cli::applying {
 namespace {

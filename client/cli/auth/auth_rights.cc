@@ -34,7 +34,7 @@ std::string typed_name_of(const Rule& rule) {
   return rule.prefixed ? rule.name + ">" : rule.name == broker::kEveryName ? ">" : rule.name;
 }
 
-/// The keys of a service's layers in all profiles (broker/core/config_layers.h).
+/// The keys of a service's layers in all profiles (broker/core/tables/config_layers.h).
 std::vector<RuleName> setting_keys_of(const std::string& service) {
   const std::string start = std::string(kSettingKeys) + service;
   if (service.ends_with('>')) return {{start.substr(0, start.size() - 1), true}};

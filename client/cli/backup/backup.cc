@@ -19,7 +19,7 @@
 #include "client/cli/gateway/webhook_queue.h"
 #include "client/cli/queues/topic_queues.h"
 #include "client/cli/verbs.h"
-#include "protocol/base/bucket_names.h"
+#include "protocol/platform/bucket_names.h"
 
 namespace sluice::cli {
 namespace {

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "client/cli/backup/backup_check.h"
-#include "protocol/base/bucket_names.h"
+#include "protocol/platform/bucket_names.h"
 
 namespace sluice::cli {
 namespace {

@@ -9,7 +9,7 @@
 #include "client/cli/backup/backup_partition.h"
 #include "client/cli/backup/bucket_contents.h"
 #include "client/cli/base/output.h"
-#include "protocol/base/bucket_names.h"
+#include "protocol/platform/bucket_names.h"
 
 namespace sluice::cli {
 namespace {

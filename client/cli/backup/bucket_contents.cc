@@ -4,7 +4,7 @@
 #include <set>
 
 #include "client/cli/backup/backup_partition.h"
-#include "protocol/base/bucket_names.h"
+#include "protocol/platform/bucket_names.h"
 
 namespace sluice::cli {
 namespace {

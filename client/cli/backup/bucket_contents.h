@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "client/cli/backup/backup_manifest.h"
-#include "protocol/base/object_row.h"
 #include "protocol/base/record_batch.h"
+#include "protocol/platform/object_row.h"
 
 namespace sluice::cli {
 

@@ -16,9 +16,9 @@
 #include "client/cli/base/moment.h"
 #include "client/cli/gateway/webhook_queue.h"
 #include "client/cli/verbs.h"
-#include "protocol/base/bucket_names.h"
-#include "protocol/base/setting_units.h"
 #include "protocol/native/connection_line.h"
+#include "protocol/platform/bucket_names.h"
+#include "protocol/platform/setting_units.h"
 
 namespace sluice::cli {
 namespace {

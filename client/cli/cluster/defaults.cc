@@ -5,7 +5,7 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
-#include "broker/core/topic_defaults.h"
+#include "broker/core/topics/topic_defaults.h"
 #include "client/cli/base/output.h"
 #include "client/cli/topics/set_flag.h"
 #include "client/cli/topics/topic_facts.h"

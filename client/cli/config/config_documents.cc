@@ -8,9 +8,9 @@
 
 #include "client/cli/base/errors.h"
 #include "protocol/base/saved_text.h"
-#include "protocol/base/setting_lists.h"
-#include "protocol/base/setting_name.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/setting_lists.h"
+#include "protocol/platform/setting_name.h"
 
 namespace sluice::cli {
 namespace {

@@ -12,10 +12,10 @@
 #include "client/cli/base/output.h"
 #include "client/cli/config/config.h"
 #include "client/cli/config/config_text.h"
-#include "protocol/base/refusal_mark.h"
-#include "protocol/base/setting_lists.h"
-#include "protocol/base/setting_name.h"
 #include "protocol/base/shell_word.h"
+#include "protocol/platform/refusal_mark.h"
+#include "protocol/platform/setting_lists.h"
+#include "protocol/platform/setting_name.h"
 
 namespace sluice::cli {
 namespace {

@@ -11,7 +11,7 @@
 #include "client/cli/base/moment.h"
 #include "client/cli/base/output.h"
 #include "client/cli/config/config.h"
-#include "protocol/base/setting_name.h"
+#include "protocol/platform/setting_name.h"
 
 namespace sluice::cli {
 namespace {

@@ -14,8 +14,8 @@
 #include "client/cli/config/config.h"
 #include "client/cli/config/config_documents.h"
 #include "protocol/base/base64.h"
-#include "protocol/base/setting_name.h"
 #include "protocol/base/shell_word.h"
+#include "protocol/platform/setting_name.h"
 
 namespace sluice::cli {
 namespace {

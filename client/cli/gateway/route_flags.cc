@@ -7,7 +7,7 @@
 #include "client/cli/base/moment.h"
 #include "client/cli/topics/set_flag.h"
 #include "client/cli/topics/topic_facts.h"
-#include "protocol/base/setting_units.h"
+#include "protocol/platform/setting_units.h"
 
 namespace sluice::cli {
 namespace {

@@ -10,7 +10,7 @@
 #include "client/cli/base/output.h"
 #include "client/cli/config/config.h"
 #include "client/cli/images/images.h"
-#include "protocol/base/object_row.h"
+#include "protocol/platform/object_row.h"
 
 namespace sluice::cli {
 namespace {

@@ -7,8 +7,8 @@
 
 #include "client/cli/base/errors.h"
 #include "client/cli/topics/set_flag.h"
-#include "protocol/base/setting_units.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/setting_units.h"
 
 namespace sluice::cli {
 namespace {

@@ -5,7 +5,7 @@
 #include <map>
 
 #include "client/cli/base/session.h"
-#include "protocol/base/bucket_settings.h"
+#include "protocol/platform/bucket_settings.h"
 
 namespace sluice::cli {
 

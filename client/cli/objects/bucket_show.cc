@@ -7,7 +7,7 @@
 #include "client/cli/config/config.h"
 #include "client/cli/objects/bucket_facts.h"
 #include "client/cli/objects/objects.h"
-#include "protocol/base/object_row.h"
+#include "protocol/platform/object_row.h"
 
 namespace sluice::cli {
 namespace {

@@ -7,8 +7,8 @@
 #include "client/cli/config/config.h"
 #include "client/cli/key_value/key_value.h"
 #include "client/cli/objects/objects.h"
-#include "protocol/base/bucket_names.h"
-#include "protocol/base/object_row.h"
+#include "protocol/platform/bucket_names.h"
+#include "protocol/platform/object_row.h"
 
 namespace sluice::cli {
 namespace {

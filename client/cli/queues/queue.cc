@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "client/cli/verbs.h"
-#include "protocol/base/job_id.h"
+#include "protocol/platform/job_id.h"
 
 namespace sluice::cli {
 

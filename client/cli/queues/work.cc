@@ -15,8 +15,8 @@
 #include "client/cli/queues/queue.h"
 #include "client/cli/topics/topic_facts.h"
 #include "client/cli/verbs.h"
-#include "protocol/base/reserved_topics.h"
 #include "protocol/base/topic_pattern.h"
+#include "protocol/platform/reserved_topics.h"
 
 namespace sluice::cli {
 namespace {

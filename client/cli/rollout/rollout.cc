@@ -8,8 +8,8 @@
 #include "client/cli/config/config.h"
 #include "client/cli/rollout/driver.h"
 #include "client/cli/services/service.h"
-#include "protocol/base/label.h"
-#include "protocol/base/route_choice.h"
+#include "protocol/platform/label.h"
+#include "protocol/platform/route_choice.h"
 
 namespace sluice::cli {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "protocol/base/route_choice.h"
+#include "protocol/platform/route_choice.h"
 
 namespace sluice::cli::rollout {
 namespace {

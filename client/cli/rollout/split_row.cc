@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "client/cli/rollout/shares.h"
-#include "protocol/base/route_choice.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/route_choice.h"
 
 namespace sluice::cli::rollout {
 namespace {

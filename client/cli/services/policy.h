@@ -8,7 +8,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "client/cli/verbs.h"
-#include "protocol/base/mesh_choice.h"
+#include "protocol/platform/mesh_choice.h"
 
 namespace sluice::cli {
 

@@ -8,8 +8,8 @@
 #include "client/cli/config/config.h"
 #include "client/cli/rollout/shares.h"
 #include "client/cli/services/service.h"
-#include "protocol/base/route_choice.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/route_choice.h"
 
 namespace sluice::cli {
 namespace {

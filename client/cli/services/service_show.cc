@@ -14,8 +14,8 @@
 #include "client/cli/services/policy.h"
 #include "client/cli/services/service.h"
 #include "client/cli/services/subjects.h"
-#include "protocol/base/refusal_mark.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/refusal_mark.h"
 
 namespace sluice::cli {
 namespace {

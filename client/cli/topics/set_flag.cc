@@ -4,7 +4,7 @@
 
 #include <cstdlib>
 
-#include "protocol/base/setting_units.h"
+#include "protocol/platform/setting_units.h"
 
 namespace sluice::cli {
 

@@ -9,7 +9,7 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
-#include "broker/core/schema_rows.h"
+#include "broker/core/topics/schema_rows.h"
 #include "client/cli/base/figures.h"
 #include "client/cli/base/output.h"
 #include "client/cli/config/config_text.h"

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "client/cli/traces/span.h"
-#include "protocol/base/job_id.h"
+#include "protocol/platform/job_id.h"
 
 namespace sluice::cli {
 

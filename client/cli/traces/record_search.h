@@ -7,7 +7,7 @@
 
 #include "client/cli/telemetry/range_reader.h"
 #include "client/cli/traces/span.h"
-#include "protocol/base/job_id.h"
+#include "protocol/platform/job_id.h"
 
 namespace sluice::cli {
 

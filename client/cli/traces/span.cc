@@ -4,7 +4,7 @@
 
 #include "client/cli/telemetry/otlp_reader.h"
 #include "client/telemetry/topics.h"
-#include "protocol/base/job_id.h"
+#include "protocol/platform/job_id.h"
 
 namespace sluice::cli {
 namespace {

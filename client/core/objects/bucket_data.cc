@@ -3,7 +3,7 @@
 #include <limits>
 
 #include "client/core/producer/producer.h"
-#include "protocol/base/compaction_request.h"
+#include "protocol/platform/compaction_request.h"
 
 namespace sluice::objects {
 

@@ -2,7 +2,7 @@
 
 #include "client/core/key_value/view_call.h"
 #include "client/core/platform/admin.h"
-#include "protocol/base/bucket_settings.h"
+#include "protocol/platform/bucket_settings.h"
 
 namespace sluice::objects {
 

@@ -9,9 +9,9 @@
 #include <sluice/objects.h>
 
 #include "client/core/core.h"
-#include "protocol/base/bucket_names.h"
-#include "protocol/base/object_row.h"
 #include "protocol/base/size_text.h"
+#include "protocol/platform/bucket_names.h"
+#include "protocol/platform/object_row.h"
 
 namespace sluice::objects {
 

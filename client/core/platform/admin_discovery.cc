@@ -4,11 +4,11 @@
 #include "client/core/no_handle.h"
 #include "client/core/platform/admin.h"
 #include "client/core/platform/discovery.h"
-#include "protocol/base/label.h"
-#include "protocol/base/mesh_choice.h"
-#include "protocol/base/route_choice.h"
 #include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/label.h"
+#include "protocol/platform/mesh_choice.h"
+#include "protocol/platform/route_choice.h"
 
 namespace sluice {
 namespace {

@@ -4,9 +4,9 @@
 
 #include "client/core/no_handle.h"
 #include "client/core/platform/admin.h"
-#include "protocol/base/job_id.h"
 #include "protocol/base/record_batch.h"
 #include "protocol/native/queues.pb.h"
+#include "protocol/platform/job_id.h"
 
 namespace sluice {
 namespace {

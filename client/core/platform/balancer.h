@@ -1,8 +1,8 @@
 // Chooses an instance of one service for each call. Pure: the caller passes the time.
 //
 // 1. The candidates are the instances that are up, have the endpoint, and have a version in the range.
-//    The call may exclude some. The service's policy may choose the endpoint (protocol/base/mesh_choice.h).
-// 2. The service's split chooses a part of them (protocol/base/route_choice.h).
+//    The call may exclude some. The service's policy may choose the endpoint (protocol/platform/mesh_choice.h).
+// 2. The service's split chooses a part of them (protocol/platform/route_choice.h).
 // 3. Two candidates are drawn at random. The cost of each is `latency x (calls under way + 1) / weight`, and its chance
 //    is the other's share of both costs. So a slow instance gets few calls, and these show when it has recovered.
 // 4. Five failures in a row eject an instance for 10 seconds. The time doubles with each ejection, up to 5 minutes. At
@@ -18,9 +18,9 @@
 #include <tuple>
 
 #include "protocol/base/clock.h"
-#include "protocol/base/mesh_choice.h"
 #include "protocol/base/random.h"
-#include "protocol/base/route_choice.h"
+#include "protocol/platform/mesh_choice.h"
+#include "protocol/platform/route_choice.h"
 
 namespace sluice {
 

@@ -1,4 +1,4 @@
-// The node says which setting and layer each key belongs to (broker/core/config_layers.h). A Config keeps all layers
+// The node says which setting and layer each key belongs to (broker/core/tables/config_layers.h). A Config keeps all layers
 // of a setting, so a change of one key costs one row. Only a change of a list looks at all names.
 #include "client/core/platform/config.h"
 
@@ -13,12 +13,12 @@
 #include "client/core/no_handle.h"
 #include "client/core/platform/registration.h"
 #include "client/core/platform/table_read.h"
-#include "protocol/base/label.h"
-#include "protocol/base/refusal_mark.h"
-#include "protocol/base/setting_lists.h"
-#include "protocol/base/setting_name.h"
 #include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/label.h"
+#include "protocol/platform/refusal_mark.h"
+#include "protocol/platform/setting_lists.h"
+#include "protocol/platform/setting_name.h"
 
 namespace sluice_config {
 

@@ -4,11 +4,11 @@
 
 #include <array>
 
-#include "protocol/base/label.h"
-#include "protocol/base/mesh_choice.h"
-#include "protocol/base/mesh_names.h"
 #include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/label.h"
+#include "protocol/platform/mesh_choice.h"
+#include "protocol/platform/mesh_names.h"
 
 namespace sluice_discovery {
 

@@ -5,7 +5,7 @@
 
 #include "client/core/no_handle.h"
 #include "client/core/platform/identity.h"
-#include "protocol/base/mesh_names.h"
+#include "protocol/platform/mesh_names.h"
 
 namespace sluice_mesh {
 

@@ -5,7 +5,7 @@
 #include <set>
 
 #include "client/core/no_handle.h"
-#include "protocol/base/refusal_mark.h"
+#include "protocol/platform/refusal_mark.h"
 
 namespace sluice_discovery {
 

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "protocol/base/setting_name.h"
+#include "protocol/platform/setting_name.h"
 
 namespace sluice {
 namespace {

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "protocol/base/clock.h"
-#include "protocol/base/setting_units.h"
+#include "protocol/platform/setting_units.h"
 
 namespace sluice::gateway {
 

@@ -2,9 +2,9 @@
 
 #include <fmt/core.h>
 
-#include "protocol/base/reserved_topics.h"
 #include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/reserved_topics.h"
 
 namespace sluice::gateway {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <fmt/core.h>
 
-#include "protocol/base/mesh_names.h"
+#include "protocol/platform/mesh_names.h"
 #include "protocol/transport/net/certificate_draft.h"
 
 namespace sluice::broker {

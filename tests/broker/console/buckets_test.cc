@@ -5,8 +5,8 @@
 #include "broker/core/access/access.h"
 #include "broker/core/console/bucket_figures.h"
 #include "broker/core/console/bucket_listing.h"
-#include "protocol/base/image_rows.h"
-#include "protocol/base/object_row.h"
+#include "protocol/platform/image_rows.h"
+#include "protocol/platform/object_row.h"
 
 namespace sluice::broker {
 namespace {

@@ -1,9 +1,9 @@
 // The health, problems and verdicts of clusters whose nodes have only some groups.
-#include "broker/core/cluster_health.h"
+#include "broker/core/cluster/cluster_health.h"
 
 #include <gtest/gtest.h>
 
-#include "broker/core/cluster_words.h"
+#include "broker/core/cluster/cluster_words.h"
 #include "broker/core/console/node_problems.h"
 #include "broker/core/console/problems.h"
 

@@ -5,8 +5,8 @@
 
 #include "broker/core/access/denial.h"
 #include "broker/core/access/image_rights.h"
-#include "broker/core/table_feed.h"
-#include "broker/core/tables.h"
+#include "broker/core/tables/table_feed.h"
+#include "broker/core/tables/tables.h"
 
 namespace sluice::broker {
 namespace {

@@ -1,5 +1,5 @@
 // The rows of `_cluster`, the view that they form, and the placement of new partitions.
-#include "broker/core/cluster_view.h"
+#include "broker/core/cluster/cluster_view.h"
 
 #include <gtest/gtest.h>
 #include <rapidcheck.h>
@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <limits>
 
-#include "broker/core/cluster.pb.h"
+#include "broker/core/cluster/cluster.pb.h"
 #include "broker/core/commands.h"
 #include "protocol/base/random.h"
 #include "tests/broker/core/samples.h"

@@ -1,4 +1,4 @@
-#include "broker/core/coordinator_topics.h"
+#include "broker/core/topics/coordinator_topics.h"
 
 #include <gtest/gtest.h>
 

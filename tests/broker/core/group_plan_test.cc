@@ -1,5 +1,5 @@
 // The steps by which a group follows the rows of the nodes.
-#include "broker/core/group_plan.h"
+#include "broker/core/cluster/group_plan.h"
 
 #include <gtest/gtest.h>
 

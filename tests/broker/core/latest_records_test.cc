@@ -1,4 +1,4 @@
-#include "broker/core/latest_records.h"
+#include "broker/core/partition/latest_records.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Which programs may be members, and when the level of a cluster rises.
-#include "broker/core/levels.h"
+#include "broker/core/cluster/levels.h"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // A partition of a memory topic: its lives, and that no offset is assigned twice.
 #include <gtest/gtest.h>
 
-#include "broker/core/partition_state.h"
+#include "broker/core/partition/partition_state.h"
 #include "tests/broker/core/batch_headers.h"
 #include "tests/broker/core/samples.h"
 

@@ -1,5 +1,5 @@
 // Which nodes may join, be drained and leave.
-#include "broker/core/node_changes.h"
+#include "broker/core/cluster/node_changes.h"
 
 #include <gtest/gtest.h>
 

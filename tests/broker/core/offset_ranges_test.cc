@@ -1,4 +1,4 @@
-#include "broker/core/offset_ranges.h"
+#include "broker/core/partition/offset_ranges.h"
 
 #include <gtest/gtest.h>
 

@@ -1,8 +1,8 @@
 // A partition in a checkpoint: its golden bytes, and that damaged bytes are never accepted as valid.
 #include <gtest/gtest.h>
 
-#include "broker/core/partition_state.h"
-#include "broker/core/partition_state.pb.h"
+#include "broker/core/partition/partition_state.h"
+#include "broker/core/partition/partition_state.pb.h"
 #include "protocol/base/random.h"
 #include "tests/broker/core/batch_headers.h"
 #include "tests/broker/core/samples.h"

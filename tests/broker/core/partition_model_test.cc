@@ -9,7 +9,7 @@
 #include <map>
 #include <set>
 
-#include "broker/core/partition_state.h"
+#include "broker/core/partition/partition_state.h"
 #include "tests/broker/core/batch_headers.h"
 #include "tests/broker/core/samples.h"
 

@@ -1,6 +1,6 @@
 // A snapshot of a partition, taken in pieces while the partition changes, against a plain copy of its producers. The
 // work for each piece is limited.
-#include "broker/core/partition_snapshot.h"
+#include "broker/core/partition/partition_snapshot.h"
 
 #include <gtest/gtest.h>
 
@@ -10,7 +10,7 @@
 #include <optional>
 #include <string>
 
-#include "broker/core/partition_state.pb.h"
+#include "broker/core/partition/partition_state.pb.h"
 #include "protocol/base/random.h"
 #include "tests/broker/core/batch_headers.h"
 #include "tests/broker/core/samples.h"

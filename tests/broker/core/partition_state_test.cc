@@ -1,5 +1,5 @@
 // The two layers of a partition's state, in short scenarios with producers, leaders and checkpoints.
-#include "broker/core/partition_state.h"
+#include "broker/core/partition/partition_state.h"
 
 #include <gtest/gtest.h>
 

@@ -1,13 +1,13 @@
 // The table `_config`: attributes, writes that change nothing, removals, its stored form, and its view with readers.
 #include <gtest/gtest.h>
 
-#include "broker/core/config_layers.h"
-#include "broker/core/prefix_index.h"
-#include "broker/core/row_cursor.h"
-#include "broker/core/table_feed.h"
-#include "broker/core/table_snapshot.h"
+#include "broker/core/tables/config_layers.h"
+#include "broker/core/tables/prefix_index.h"
+#include "broker/core/tables/row_cursor.h"
+#include "broker/core/tables/table_feed.h"
+#include "broker/core/tables/table_snapshot.h"
 #include "protocol/base/random.h"
-#include "protocol/base/setting_name.h"
+#include "protocol/platform/setting_name.h"
 
 namespace sluice::broker {
 namespace {

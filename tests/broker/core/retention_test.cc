@@ -3,7 +3,7 @@
 
 #include <limits>
 
-#include "broker/core/partition_state.h"
+#include "broker/core/partition/partition_state.h"
 
 namespace sluice::broker {
 namespace {

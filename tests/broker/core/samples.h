@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/core/topic_settings.h"
+#include "broker/core/topics/topic_settings.h"
 #include "protocol/base/bytes.h"
 #include "protocol/base/ids.h"
 

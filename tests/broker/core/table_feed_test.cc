@@ -1,4 +1,4 @@
-#include "broker/core/table_feed.h"
+#include "broker/core/tables/table_feed.h"
 
 #include <gtest/gtest.h>
 

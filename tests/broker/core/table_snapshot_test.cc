@@ -1,4 +1,4 @@
-#include "broker/core/table_snapshot.h"
+#include "broker/core/tables/table_snapshot.h"
 
 #include <gtest/gtest.h>
 

@@ -1,12 +1,12 @@
 // Conditional writes, limits, and the stored format of tables.
-#include "broker/core/table_state.h"
+#include "broker/core/tables/table_state.h"
 
 #include <gtest/gtest.h>
 #include <rapidcheck.h>
 
 #include <map>
 
-#include "broker/core/table_state.pb.h"
+#include "broker/core/tables/table_state.pb.h"
 #include "protocol/base/random.h"
 #include "tests/broker/core/samples.h"
 

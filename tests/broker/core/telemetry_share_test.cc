@@ -1,10 +1,10 @@
-#include "broker/core/telemetry_share.h"
+#include "broker/core/topics/telemetry_share.h"
 
 #include <gtest/gtest.h>
 
 #include <tuple>
 
-#include "broker/core/topic_defaults.h"
+#include "broker/core/topics/topic_defaults.h"
 
 namespace sluice::broker {
 namespace {

@@ -1,5 +1,5 @@
 // Settings by Kafka's names: the accepted values, the refused ones, and the error messages.
-#include "broker/core/topic_settings.h"
+#include "broker/core/topics/topic_settings.h"
 
 #include <gtest/gtest.h>
 

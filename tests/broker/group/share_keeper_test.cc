@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "broker/core/telemetry_share.h"
+#include "broker/core/topics/telemetry_share.h"
 #include "tests/broker/shard/shard_machine.h"
 
 namespace sluice::broker {

@@ -1,7 +1,7 @@
 // ApiVersions, Metadata, FindCoordinator, CreateTopics and DeleteTopics.
 #include <gtest/gtest.h>
 
-#include "broker/core/coordinator_topics.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "tests/broker/kafka/harness.h"
 
 namespace sluice::broker {

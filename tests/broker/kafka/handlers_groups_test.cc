@@ -1,7 +1,7 @@
 // The requests of consumer groups in every version: what the coordinator is asked, and what clients are told.
 #include <gtest/gtest.h>
 
-#include "broker/core/coordinator_topics.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "protocol/kafka/messages.h"
 #include "tests/broker/kafka/harness.h"
 

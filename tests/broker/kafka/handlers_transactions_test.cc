@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "broker/core/coordinator_topics.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "tests/broker/kafka/harness.h"
 
 namespace sluice::broker {

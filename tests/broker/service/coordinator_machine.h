@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "broker/core/coordinator_topics.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/service/groups/group_coordinator.h"
 #include "tests/broker/shard/shard_machine.h"
 

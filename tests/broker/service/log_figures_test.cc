@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "broker/core/spread.h"
+#include "broker/core/cluster/spread.h"
 #include "broker/service/cluster/peers.h"
 #include "broker/service/questions.pb.h"
 #include "broker/service/records/figure_messages.h"

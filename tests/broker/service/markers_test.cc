@@ -1,5 +1,5 @@
 // Markers over a real shard in virtual time: among direct writes and refused batches, for orphans, and their expiry.
-#include "broker/core/coordinator_topics.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/core/transactions/transaction_row.h"
 #include "broker/service/cluster/question_handlers.h"
 #include "broker/service/transactions/orphan_watch.h"

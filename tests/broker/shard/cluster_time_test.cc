@@ -1,5 +1,5 @@
 // Which clock counts when the nodes of a cluster disagree.
-#include "broker/core/cluster_time.h"
+#include "broker/core/cluster/cluster_time.h"
 
 #include <gtest/gtest.h>
 

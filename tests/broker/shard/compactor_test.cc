@@ -1,5 +1,5 @@
 // When a shard compacts, and how a replica copies a partition whose tombstones are gone.
-#include "protocol/base/compaction_request.h"
+#include "protocol/platform/compaction_request.h"
 #include "tests/broker/shard/shard_machine.h"
 
 namespace sluice::broker {

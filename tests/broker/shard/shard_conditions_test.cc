@@ -1,7 +1,7 @@
 // Conditional appends at the leader, and its tables of keys.
 #include <gtest/gtest.h>
 
-#include "broker/core/key_tables.h"
+#include "broker/core/partition/key_tables.h"
 #include "tests/broker/shard/shard_machine.h"
 
 namespace sluice::broker {

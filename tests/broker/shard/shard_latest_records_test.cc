@@ -1,5 +1,5 @@
 // The latest records of a coordinators' topic survive whatever happens to the shard.
-#include "broker/core/coordinator_topics.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "tests/broker/shard/shard_machine.h"
 
 namespace sluice::broker {

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/core/table_feed.h"
+#include "broker/core/tables/table_feed.h"
 #include "broker/shard/shard.h"
 #include "storage/sim/sim_disk.h"
 #include "tests/sim/clock/sim_clock.h"

@@ -1,5 +1,5 @@
 // A shard whose groups have other members, or get them. The other nodes never answer.
-#include "broker/core/coordinator_topics.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "tests/broker/shard/shard_machine.h"
 
 namespace sluice::broker {

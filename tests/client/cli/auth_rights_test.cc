@@ -5,7 +5,7 @@
 
 #include "broker/core/access/access.h"
 #include "broker/core/access/image_rights.h"
-#include "broker/core/config_layers.h"
+#include "broker/core/tables/config_layers.h"
 #include "client/cli/auth/auth_handout.h"
 #include "client/cli/base/broker_choice.h"
 

@@ -7,7 +7,7 @@
 #include "client/images/garbage.h"
 #include "client/images/references.h"
 #include "client/images/removal.h"
-#include "protocol/base/object_row.h"
+#include "protocol/platform/object_row.h"
 #include "tests/client/images/samples.h"
 
 namespace sluice::images {

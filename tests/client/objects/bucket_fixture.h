@@ -8,8 +8,8 @@
 
 #include <thread>
 
-#include "protocol/base/bucket_names.h"
-#include "protocol/base/object_row.h"
+#include "protocol/platform/bucket_names.h"
+#include "protocol/platform/object_row.h"
 
 namespace sluice {
 

@@ -2,7 +2,7 @@
 
 #include <fmt/core.h>
 
-#include "broker/core/cluster_health.h"
+#include "broker/core/cluster/cluster_health.h"
 #include "client/core/core.h"
 #include "protocol/base/log.h"
 

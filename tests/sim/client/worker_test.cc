@@ -4,7 +4,7 @@
 #include <sluice/queues.h>
 #include <sluice/worker.h>
 
-#include "broker/core/cluster_health.h"
+#include "broker/core/cluster/cluster_health.h"
 #include "tests/sim/client/process.h"
 #include "tests/sim/nodes/machine.h"
 

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "broker/core/coordinator_topics.h"
-#include "broker/core/producer_state.h"
+#include "broker/core/partition/producer_state.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "tests/sim/cluster/cluster_world.h"
 
 namespace sluice::broker::sim {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "broker/core/telemetry_share.h"
+#include "broker/core/topics/telemetry_share.h"
 #include "tests/sim/node/replica_state.h"
 
 namespace sluice::broker::sim {

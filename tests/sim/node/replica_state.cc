@@ -4,7 +4,7 @@
 
 #include <map>
 
-#include "broker/core/tables.h"
+#include "broker/core/tables/tables.h"
 #include "broker/group/queue_machine.h"
 
 namespace sluice::broker::sim {

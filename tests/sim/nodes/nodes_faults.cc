@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "broker/core/cluster_health.h"
+#include "broker/core/cluster/cluster_health.h"
 #include "broker/shard/damage_stats.h"
 #include "protocol/base/log.h"
 #include "tests/sim/nodes/nodes_world.h"

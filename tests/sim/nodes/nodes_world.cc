@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "broker/core/cluster_health.h"
+#include "broker/core/cluster/cluster_health.h"
 #include "protocol/base/log.h"
 #include "tests/sim/nodes/users.h"
 

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <set>
 
-#include "broker/core/cluster_health.h"
-#include "broker/core/spread.h"
+#include "broker/core/cluster/cluster_health.h"
+#include "broker/core/cluster/spread.h"
 #include "broker/service/balance/balancer.h"
 #include "broker/service/console/survey.h"
 #include "protocol/base/log.h"

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "broker/core/coordinator_topics.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "protocol/base/record_batch.h"
 
 namespace sluice::broker::sim {

@@ -1,7 +1,7 @@
 #include "tests/sim/queues/publisher.h"
 
 #include "broker/api/transaction_api.h"
-#include "broker/core/coordinator_topics.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "tests/broker/caller.h"
 
 namespace sluice::broker::sim::queues {

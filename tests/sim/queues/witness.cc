@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
+#include "broker/core/cluster/spread.h"
 #include "broker/core/queues/spool_batch.h"
 #include "broker/core/queues/spool_id.h"
-#include "broker/core/spread.h"
 #include "broker/group/queue_machine.h"
 #include "broker/group/run_entries.h"
 #include "protocol/base/log.h"

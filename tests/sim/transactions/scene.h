@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/core/coordinator_topics.h"
+#include "broker/core/topics/coordinator_topics.h"
 #include "tests/sim/stage/stage.h"
 #include "tests/sim/transactions/history.h"
 

@@ -3,8 +3,8 @@
 
 #include "client/cli/apply/kinds.h"
 #include "client/cli/services/policy.h"
-#include "protocol/base/label.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/label.h"
 
 namespace sluice::cli::applying {
 namespace {

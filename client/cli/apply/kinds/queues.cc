@@ -1,7 +1,7 @@
 // The section `queues`.
 #include <fmt/core.h>
 
-#include "broker/core/cluster_view.h"
+#include "broker/core/cluster/cluster_view.h"
 #include "broker/core/queues/queue_plan.h"
 #include "broker/core/queues/queue_rows.h"
 #include "broker/core/queues/queue_settings.h"

@@ -1,10 +1,10 @@
 // The section `settings`. Each setting is a thing with the name LAYER/SETTING. Invariant: only an export shows a value.
 #include <fmt/core.h>
 
-#include "broker/core/tables.h"
+#include "broker/core/tables/tables.h"
 #include "client/cli/apply/kinds.h"
-#include "protocol/base/setting_name.h"
 #include "protocol/base/utf8.h"
+#include "protocol/platform/setting_name.h"
 
 namespace sluice::cli::applying {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <fmt/core.h>
 
-#include "broker/core/telemetry_share.h"
+#include "broker/core/topics/telemetry_share.h"
 #include "client/cli/topics/set_flag.h"
 #include "client/cli/topics/topic_facts.h"
 

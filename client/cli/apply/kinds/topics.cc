@@ -1,9 +1,9 @@
 // The section `topics`. The broker's own rules read the settings, so that equal values compare equal.
 #include <fmt/core.h>
 
-#include "broker/core/cluster_view.h"
-#include "broker/core/telemetry_share.h"
-#include "broker/core/topic_settings.h"
+#include "broker/core/cluster/cluster_view.h"
+#include "broker/core/topics/telemetry_share.h"
+#include "broker/core/topics/topic_settings.h"
 #include "client/cli/apply/kinds.h"
 #include "client/cli/apply/kinds/buckets.h"
 #include "client/cli/apply/kinds/gateway_items.h"
@@ -12,7 +12,7 @@
 #include "client/cli/queues/queue.h"
 #include "client/cli/topics/set_flag.h"
 #include "client/cli/topics/topic_facts.h"
-#include "protocol/base/setting_units.h"
+#include "protocol/platform/setting_units.h"
 
 namespace sluice::cli::applying {
 namespace {

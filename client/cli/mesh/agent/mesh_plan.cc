@@ -6,7 +6,7 @@
 #include <filesystem>
 
 #include "client/cli/mesh/agent/mesh_directory.h"
-#include "protocol/base/label.h"
+#include "protocol/platform/label.h"
 
 namespace sluice::cli::agent {
 namespace {

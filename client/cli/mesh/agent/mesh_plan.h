@@ -3,7 +3,7 @@
 
 #include "client/cli/mesh/xds/xds_options.h"
 #include "client/cli/run/run_options.h"
-#include "protocol/base/check_text.h"
+#include "protocol/platform/check_text.h"
 
 namespace sluice::cli::agent {
 

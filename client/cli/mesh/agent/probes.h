@@ -5,7 +5,7 @@
 
 #include "client/cli/mesh/agent/local_socket.h"
 #include "client/cli/mesh/agent/probe_record.h"
-#include "protocol/base/check_text.h"
+#include "protocol/platform/check_text.h"
 
 namespace sluice::cli::agent {
 

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "protocol/base/route_choice.h"
+#include "protocol/platform/route_choice.h"
 #include "protocol/transport/web/ip_address.h"
 
 namespace sluice::cli::xds {

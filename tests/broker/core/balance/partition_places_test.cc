@@ -1,7 +1,7 @@
 // The groups of new partitions in a cluster that has grown.
 #include <gtest/gtest.h>
 
-#include "broker/core/cluster_view.h"
+#include "broker/core/cluster/cluster_view.h"
 
 namespace sluice::broker {
 namespace {

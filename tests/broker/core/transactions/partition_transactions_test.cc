@@ -1,7 +1,7 @@
 // The rules for transactions at a partition.
 #include <gtest/gtest.h>
 
-#include "broker/core/partition_state.h"
+#include "broker/core/partition/partition_state.h"
 #include "broker/core/transactions/transaction_row.h"
 #include "tests/broker/core/batch_headers.h"
 

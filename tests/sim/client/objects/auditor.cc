@@ -3,7 +3,7 @@
 #include <fmt/core.h>
 
 #include "client/images/digest.h"
-#include "protocol/base/object_row.h"
+#include "protocol/platform/object_row.h"
 
 namespace sluice::images::sim {
 namespace {

@@ -1,7 +1,7 @@
 // The store and the collector against a simulated node, without faults.
 #include <gtest/gtest.h>
 
-#include "protocol/base/object_row.h"
+#include "protocol/platform/object_row.h"
 #include "tests/client/images/samples.h"
 #include "tests/sim/client/objects/yard.h"
 

@@ -1,0 +1,61 @@
+#include "protocol/platform/setting_units.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+#include <span>
+
+#include "protocol/base/saved_text.h"
+#include "protocol/base/words.h"
+
+namespace sluice {
+namespace {
+
+struct SettingUnit {
+  std::string_view name;
+  double factor;
+};
+constexpr SettingUnit kTimeUnits[] = {
+    {"ms", 1},    {"s", 1e3},      {"sec", 1e3},     {"second", 1e3}, {"seconds", 1e3}, {"m", 6e4},
+    {"min", 6e4}, {"minute", 6e4}, {"minutes", 6e4}, {"h", 36e5},     {"hour", 36e5},   {"hours", 36e5},
+    {"d", 864e5}, {"day", 864e5},  {"days", 864e5},  {"w", 6048e5},   {"week", 6048e5}, {"weeks", 6048e5}};
+constexpr SettingUnit kSizeUnits[] = {{"b", 1},    {"kib", 0x1p10}, {"mib", 0x1p20}, {"gib", 0x1p30}, {"tib", 0x1p40},
+                                      {"kb", 1e3}, {"mb", 1e6},     {"gb", 1e9},     {"tb", 1e12}};
+
+}  // namespace
+
+std::optional<std::string> without_units(std::string_view name, std::string_view value) {
+  constexpr std::string_view kDigits = "0123456789";
+  constexpr double kMostExact = 0x1p53;
+  std::span<const SettingUnit> units;
+  if (name.ends_with(".ms")) units = kTimeUnits;
+  if (name.ends_with(".bytes")) units = kSizeUnits;
+  std::string_view rest = trim_saved_text(value);
+  if (units.empty() || rest.find_first_of(kDigits) != 0 || rest.find_first_not_of(kDigits) == std::string_view::npos)
+    return std::string(value);
+  double sum = 0;
+  while (!rest.empty()) {
+    double count = 0;
+    const auto read = std::from_chars(rest.data(), rest.data() + rest.size(), count, std::chars_format::fixed);
+    rest.remove_prefix(static_cast<std::size_t>(read.ptr - rest.data()));
+    const std::string_view behind = rest.substr(0, rest.find_first_of(kDigits)), word = trim_saved_text(behind);
+    const auto unit = std::ranges::find_if(units, [&](const SettingUnit& one) { return same_word(one.name, word); });
+    // `3M` may mean months. As minutes, it would delete records.
+    if (read.ec != std::errc() || unit == units.end() || word == "M") return std::nullopt;
+    sum += count * unit->factor;
+    rest.remove_prefix(behind.size());
+  }
+  if (sum > kMostExact) return std::nullopt;
+  return std::to_string(std::llround(sum));
+}
+
+std::string wrong_units_text(std::string_view name, std::string_view value) {
+  constexpr std::size_t kShown = 100;
+  return fmt::format(
+      "{} can't be '{}': allowed is a whole number, or {}", name.substr(0, kShown), value.substr(0, kShown),
+      name.ends_with(".ms") ? "a duration such as 90s, 1h30m, 3d or 2w" : "a size such as 512KiB, 1.5GiB or 100MB");
+}
+
+}  // namespace sluice
