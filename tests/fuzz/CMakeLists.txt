@@ -41,10 +41,9 @@ sluice_fuzz(tls_stream_fuzz sluice_net)
 sluice_fuzz(peer_fuzz sluice_peer sluice_sim_net)
 # The whole command line would take minutes to build with the sanitizers.
 set(readers base/moment.cc base/output.cc base/terminal.cc base/status_line.cc
-  capture/entry_*.cc capture/text_marks.cc logs/line_picker.cc
-  telemetry/otlp_reader.cc telemetry/trace_context.cc traces/span.cc traces/trace_json.cc traces/trace_text.cc traces/trace_tree.cc)
+  logs/line_picker.cc traces/span.cc traces/trace_json.cc traces/trace_text.cc traces/trace_tree.cc)
 list(TRANSFORM readers PREPEND ${PROJECT_SOURCE_DIR}/client/cli/)
-sluice_library(sluice_cli_readers FILES ${readers} DEPENDS sluice_telemetry sluice_figures sluice_native simdjson::simdjson)
+sluice_library(sluice_cli_readers FILES ${readers} DEPENDS sluice_agent sluice_figures sluice_native simdjson::simdjson)
 sluice_fuzz(cli_telemetry_fuzz sluice_cli_readers)
 sluice_fuzz(search_fuzz sluice_search)
 sluice_fuzz(otlp_split_fuzz sluice_gateway_exports)
@@ -56,7 +55,4 @@ set(documents apply/document.cc apply/yaml_text.cc config/config_nested_json.cc 
 list(TRANSFORM documents PREPEND ${PROJECT_SOURCE_DIR}/client/cli/)
 sluice_library(sluice_cli_documents FILES ${documents} DEPENDS sluice_client sluice_base nlohmann_json::nlohmann_json PkgConfig::YAML)
 sluice_fuzz(apply_file_fuzz sluice_cli_documents)
-set(xds ads_messages.cc ads_stream.cc clusters.cc configuration.cc destination.cc listeners.cc routes.cc transport.cc)
-list(TRANSFORM xds PREPEND ${PROJECT_SOURCE_DIR}/client/cli/mesh/xds/)
-sluice_library(sluice_cli_xds FILES ${xds} DEPENDS sluice_client sluice_web)
-sluice_fuzz(xds_request_fuzz sluice_cli_xds)
+sluice_fuzz(xds_request_fuzz sluice_agent sluice_web)

@@ -5,12 +5,14 @@
 #include <cstdlib>
 #include <nlohmann/json.hpp>
 
-#include "client/cli/capture/entry_encoder.h"
+#include "client/agent/capture/entry_encoder.h"
 #include "client/cli/logs/line_picker.h"
 #include "client/cli/traces/trace_view.h"
 
 namespace {
 
+using namespace sluice;
+using namespace sluice::agent;
 using namespace sluice::cli;
 
 void require(bool holds) {
@@ -70,6 +72,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   check_logs(bytes);
   check_spans(bytes);
   check_output(bytes);
-  typed_trace_id(bytes);
+  telemetry::typed_trace_id(bytes);
   return 0;
 }

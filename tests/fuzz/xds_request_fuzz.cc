@@ -2,11 +2,11 @@
 #include <cstdint>
 #include <cstdlib>
 
-#include "client/cli/mesh/xds/configuration.h"
+#include "client/agent/xds/configuration.h"
 
 namespace {
 
-using namespace sluice::cli::xds;
+using namespace sluice::agent::xds;
 
 void talk(Mode mode, std::string_view bytes, std::size_t piece_bytes) {
   Configuration configuration({.mode = mode,

@@ -3,9 +3,8 @@
 
 A folder may include the folders above it in ORDER. Folders in one line must not include each other. Listeners may use
 the broker only through broker/api. Only broker/raft may include <raft.h>, and only protocol/transport/net may include Asio. The
-public headers of the client library may include the standard library and each other, and one of them Asio. The command
-line uses only these public headers, as users' programs do. CLI_SEES lists the exceptions, such as the histogram, the
-comparison of words, and the record batches of which a backup is made. LIBRARY_SEES lists what the library may include.
+public headers of the client library may include the standard library and each other, and one of them Asio. The other
+clients use the library only through these headers, as users' programs do. SEES lists what else each may include.
 Owner: the map in docs/internals/architecture.md.
 """
 import os
@@ -38,12 +37,13 @@ ORDER = [
     ["broker/app"],
     ["client"],
     ["client/images", "client/telemetry"],
-    ["client/gateway"],
+    ["client/gateway", "client/agent"],
     ["client/cli"],
 ]
 LEVEL = {folder: level for level, folders in enumerate(ORDER) for folder in folders}
 # The parts of these folders have an order of their own. Files that it does not name lie below all parts.
 PARTS = {
+    "client/agent": [["process"], ["capture", "xds"], ["mesh"], ["supervisor"]],
     "broker/service": [["cluster", "requests"], ["balance", "records", "tables"], ["access", "locks", "nodes", "registry", "topics"],
                        ["groups", "subscriptions"], ["spool", "transactions"], ["work"], ["jobs"], ["queues"], ["shard_services"], ["search"], ["console"]],
     "client/gateway": [["definitions", "exports"], ["base"], ["alerts", "logins"], ["metering"], ["visits"], ["targets", "streams"], ["webhooks"],
@@ -53,37 +53,28 @@ PART_LEVEL = {f"{folder}/{part}": level for folder, order in PARTS.items() for l
 ALONE = {"raft.h": "broker/raft", "asio.hpp": "protocol/transport/net", "asio/": "protocol/transport/net", "liburing.h": "storage/io",
          "openssl/ssl.h": "protocol/transport/net",
          "CLI/": ("broker/app", "client/gateway", "client/cli"), "cjose/": "protocol/sasl",
-         "nlohmann/": ("protocol/sasl", "broker/core", "broker/app", "broker/http", "client/images", "client/gateway", "client/cli"),
+         "nlohmann/": ("protocol/sasl", "broker/core", "broker/app", "broker/http", "client/images", "client/gateway", "client/agent", "client/cli"),
          "toml++/": "broker/app",
          "prometheus/": ("broker/http", "client/gateway"), "re2/": ("broker/core", "broker/service", "broker/http"),
-         "simdjson.h": ("broker/core", "client/cli"), "llhttp.h": "protocol/transport/web", "uriparser/": "protocol/transport/web", "nghttp2/": ("protocol/transport/web", "broker/http"),
-         "ldns/": "broker/dns", "yaml.h": "client/cli", "protozero/": ("client/gateway", "client/cli"), "google/protobuf/": "client/gateway"}
+         "simdjson.h": ("broker/core", "client/agent", "client/cli"), "llhttp.h": "protocol/transport/web", "uriparser/": "protocol/transport/web", "nghttp2/": ("protocol/transport/web", "broker/http"),
+         "ldns/": "broker/dns", "yaml.h": "client/cli", "protozero/": ("client/telemetry", "client/gateway", "client/agent"), "google/protobuf/": "client/gateway"}
 BEHIND_THE_API = ("broker/raft", "broker/group", "broker/shard", "broker/service")
 LISTENERS = ("broker/connection", "broker/dns", "broker/kafka", "broker/native")
 PUBLIC = "client/include/"
 EXAMPLES = "client/examples/"
-CLI = "client/cli"
-CLI_SEES = (CLI + "/", "client/gateway/definitions/", "client/images/", "client/telemetry/", "protocol/sasl/", "protocol/native/connection_line.h", "broker/core/access/rows.h",
-            "broker/core/console/changes.h", "broker/core/topics/topic_defaults.h", "broker/core/console/record_filter.h", "broker/core/console/phrases.h",
-            "broker/core/access/image_rights.h", "broker/core/access/issuer_rows.h", "broker/core/request_figures.h", "broker/core/topics/schema_rows.h",
-            "broker/core/cluster/cluster_view.h", "broker/core/tables/tables.h", "broker/core/topics/telemetry_share.h", "broker/core/topics/topic_settings.h",
-            "broker/core/queues/queue_plan.h", "broker/core/queues/queue_rows.h", "broker/core/queues/queue_settings.h",
-            "protocol/base/base64.h", "protocol/base/crc32c.h", "protocol/base/histogram.h", "protocol/base/record_batch.h",
-            "protocol/base/partitioner.h", "protocol/platform/mesh_choice.h", "protocol/platform/route_choice.h", "protocol/base/shell_word.h", "protocol/base/size_text.h",
-            "protocol/platform/setting_lists.h", "protocol/platform/job_id.h", "protocol/platform/reserved_topics.h", "protocol/base/rounded_wait.h",
-            "protocol/base/saved_text.h", "protocol/platform/setting_name.h", "protocol/base/topic_pattern.h", "protocol/base/clock.h", "protocol/platform/label.h",
-            "protocol/platform/bucket_names.h", "protocol/platform/bucket_settings.h", "protocol/platform/image_rows.h", "protocol/platform/object_row.h",
-            "protocol/platform/refusal_mark.h", "protocol/platform/setting_units.h", "protocol/base/utf8.h", "protocol/base/words.h")
-# The agent of the mesh is also a server.
-AGENT = CLI + "/mesh/"
-AGENT_SEES = CLI_SEES + ("protocol/platform/check_text.h", "protocol/transport/net/", "protocol/transport/web/")
-# libsluice links nothing of the broker.
-LIBRARY = "client/core/"
-LIBRARY_SEES = (LIBRARY, "protocol/base/", "protocol/platform/", "protocol/native/", "protocol/transport/net/")
-# The gateway reaches the broker only through the library's public headers.
-GATEWAY = "client/gateway"
-GATEWAY_SEES = (GATEWAY + "/", "client/images/", "client/telemetry/", "protocol/base/", "protocol/platform/", "protocol/sasl/", "protocol/transport/net/", "protocol/transport/web/",
-                "broker/core/access/", "protocol/transport/process/")
+PLAIN = ("protocol/base/", "protocol/platform/")
+# These folders may include only themselves, the library's public headers, and the folders that are listed for them.
+SEES = {
+    "client/core/": (*PLAIN, "protocol/native/", "protocol/transport/net/"),
+    "client/images/": PLAIN,
+    "client/telemetry/": PLAIN,
+    "client/gateway/": (*PLAIN, "protocol/sasl/", "protocol/transport/", "broker/core/access/", "client/images/", "client/telemetry/"),
+    "client/agent/": (*PLAIN, "protocol/native/connection_line.h", "protocol/transport/net/", "protocol/transport/web/", "client/telemetry/"),
+    "client/cli/": (*PLAIN, "protocol/sasl/", "protocol/native/connection_line.h", "broker/core/", "client/images/", "client/telemetry/",
+                    "client/gateway/definitions/", "client/agent/"),
+}
+# The gateway and the command line may share pure rules of broker/core, but no more headers than this.
+MOST_SHARED_RULES = 18
 PUBLIC_WITH_ASIO = PUBLIC + "sluice/awaitable.h"
 
 
@@ -125,20 +116,29 @@ def check_includes(path):
             if path.startswith(PUBLIC) and (quoted or re.search(r"[/.]", name.removeprefix("sluice/").removesuffix(".h"))):
                 if path != PUBLIC_WITH_ASIO or not name.startswith("asio"):
                     problems.append(f"{path}:{number}: a public header may not include {name}")
-            if mine == CLI and theirs and not name.startswith(AGENT_SEES if path.startswith(AGENT) else CLI_SEES):
-                problems.append(f"{path}:{number}: {CLI} may see the library's public headers, not {name}")
-            if mine == GATEWAY and theirs and not name.startswith(GATEWAY_SEES):
-                problems.append(f"{path}:{number}: {GATEWAY} may see the library's public headers, not {name}")
-            if path.startswith(LIBRARY) and theirs and not name.startswith(LIBRARY_SEES):
-                problems.append(f"{path}:{number}: libsluice may see the native protocol and protocol/transport/net, not {name}")
+            for folder, seen in SEES.items():
+                if path.startswith(folder) and theirs and not name.startswith((folder, *seen)):
+                    problems.append(f"{path}:{number}: {folder} may not include {name}; SEES lists what it may")
             for start, only in () if path.startswith(EXAMPLES) else ALONE.items():
                 if not quoted and name.startswith(start) and mine not in (only if isinstance(only, tuple) else (only,)) and path != PUBLIC_WITH_ASIO:
                     problems.append(f"{path}:{number}: <{name}> is for {only} alone")
     return problems
 
 
+def check_shared_rules(paths: list[str]) -> list[str]:
+    shared = set()
+    for path in paths:
+        if path.startswith(tuple(SEES)):
+            with open(os.path.join(ROOT, path), encoding="utf-8") as file:
+                shared |= set(re.findall(r'^#include "(broker/core/.*)"', file.read(), re.MULTILINE))
+    if len(shared) <= MOST_SHARED_RULES:
+        return []
+    return [f"the clients include {len(shared)} headers of broker/core, and may include {MOST_SHARED_RULES}. "
+            f"Move one to protocol/platform: {', '.join(sorted(shared))}"]
+
+
 def main():
-    problems = [p for path in sources() for p in check_includes(path)] + check_links(ROOT)
+    problems = [p for path in sources() for p in check_includes(path)] + check_shared_rules(sources()) + check_links(ROOT)
     for problem in problems:
         print(problem, file=sys.stderr)
     print(f"structure: {len(sources())} files, {len(problems)} problems")

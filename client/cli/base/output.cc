@@ -43,21 +43,6 @@ std::string cut_to(const std::string& text, std::size_t width, Cut cut) {
 
 }  // namespace
 
-int write_whole(int fd, std::string_view bytes) {
-  while (!bytes.empty()) {
-    const ssize_t more = write(fd, bytes.data(), bytes.size());
-    if (more >= 0) {
-      bytes.remove_prefix(static_cast<std::size_t>(more));
-    } else if (errno == EAGAIN) {
-      pollfd waited{fd, POLLOUT, 0};
-      (void)poll(&waited, 1, -1);
-    } else if (errno != EINTR) {
-      return errno;
-    }
-  }
-  return 0;
-}
-
 void Output::flush() {
   const int failure = usable() ? write_whole(STDOUT_FILENO, buffer_) : 0;
   if (failure == EPIPE)

@@ -7,10 +7,11 @@
 #include <string_view>
 #include <vector>
 
+#include "client/agent/process/streams.h"
+
 namespace sluice::cli {
 
-/// Writes all bytes, and waits if the descriptor is non-blocking. Returns 0, or errno.
-int write_whole(int fd, std::string_view bytes);
+using agent::write_whole;
 
 class Output {
  public:

@@ -9,15 +9,13 @@
 #include <string>
 #include <string_view>
 
+#include "client/agent/notes.h"
 #include "client/cli/base/broker_choice.h"
 #include "client/cli/base/terminal.h"
 
 namespace sluice::cli {
 
-/// Exit statuses. `request` has some additional ones.
-inline constexpr int kDone = 0, kFailed = 1, kUsage = 2, kInterrupted = 130;
-/// They replace kFailed after the errors of these names.
-inline constexpr int kUnauthenticated = 77, kUnauthorized = 78;
+using agent::kDone, agent::kFailed, agent::kUsage, agent::kInterrupted, agent::kUnauthenticated, agent::kUnauthorized;
 
 struct GlobalOptions {
   std::optional<std::string> broker;   ///< as broker_choice() takes it
@@ -27,7 +25,7 @@ struct GlobalOptions {
   bool help = false, version = false;
 };
 
-class Session {
+class Session final : public agent::Notes {
  public:
   GlobalOptions options;
   bool administers = false;  ///< connect() uses the admin socket if no broker is named, and waits for a socket
@@ -46,18 +44,18 @@ class Session {
   Result<Client> connect_to(const BrokerChoice& broker, std::string name, std::string cache_dir, bool waits);
   /// The first of these that is given names the broker: --broker, --context, SLUICE_BROKER, the current context.
   Result<BrokerChoice> choose_broker() const;
-  /// The exit status of the program, for the status that its verb has returned.
-  int exit_status(int status) const { return status == kFailed && refused_ != kDone ? refused_.load() : status; }
+  int exit_status(int status) const override {
+    return status == kFailed && refused_ != kDone ? refused_.load() : status;
+  }
 
-  /// Prints a problem to stderr: the attempt, the reason, the broker, and advice. Returns kFailed.
-  int complain(std::string_view attempt, const Error& error) const;
-  int complain(std::string_view problem, std::string_view advice) const;
+  /// Problems and notes go to stderr.
+  int complain(std::string_view attempt, const Error& error) const override;
+  int complain(std::string_view problem, std::string_view advice) const override;
   /// The same for wrong usage. Returns kUsage.
   int misused(std::string_view problem, std::string_view advice) const;
   /// Writes data to standard output, and reports a failure. Returns the exit status.
   int print(std::string_view text) const;
-  /// Prints a note to stderr.
-  void note(std::string_view text) const;
+  void note(std::string_view text) const override;
   /// Whether a destructive verb may continue: --yes was given, or the user agrees. If not, it has reported the reason.
   bool may_destroy(bool yes, std::string_view question) const;
 

@@ -14,10 +14,7 @@
 #include <ctime>
 #include <iostream>
 
-#include "client/cli/base/output.h"
 #include "client/cli/base/status_line.h"
-#include "protocol/base/utf8.h"
-#include "protocol/native/connection_line.h"
 
 namespace sluice::cli {
 namespace {
@@ -64,8 +61,6 @@ Terminal Terminal::look() {
   if (found.out && ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col != 0) found.columns_out = size.ws_col;
   return found;
 }
-
-void say(std::string_view text) { (void)write_whole(STDERR_FILENO, native::without_secrets(text)); }
 
 std::optional<std::string> read_secret_input(const Terminal& terminal, std::string_view what) {
   constexpr std::size_t kMostBytes = 64U << 10;
@@ -148,35 +143,6 @@ void Progress::clear() {
   if (!on_screen_) return;
   on_screen_ = false;
   overwrite_line("");
-}
-
-std::string count_text(std::uint64_t count) {
-  std::string digits = std::to_string(count);
-  for (std::size_t at = digits.size(); at > 3; at -= 3) digits.insert(at - 3, 1, ',');
-  return digits;
-}
-
-std::string count_of(std::uint64_t count, std::string_view thing) {
-  return fmt::format("{} {}{}", count_text(count), thing, count == 1 ? "" : "s");
-}
-
-std::string visible(std::string_view bytes) {
-  std::string text;
-  while (!bytes.empty()) {
-    const std::size_t size = utf8_sequence(bytes);
-    const auto first = static_cast<unsigned char>(bytes[0]);
-    // C0, DEL, and C1 in its two-byte form.
-    const bool control = first < 0x20 || first == 0x7f || (size == 2 && first == 0xc2 && (bytes[1] & 0x20) == 0);
-    if (size == 0 || control) {
-      for (const char byte : bytes.substr(0, size == 0 ? 1 : size))
-        text += byte == '\t' ? "\t" : byte == '\n' ? "\\n" : fmt::format("\\x{:02x}", static_cast<unsigned char>(byte));
-      bytes.remove_prefix(size == 0 ? 1 : size);
-      continue;
-    }
-    text += bytes.substr(0, size);
-    bytes.remove_prefix(size);
-  }
-  return text;
 }
 
 }  // namespace sluice::cli

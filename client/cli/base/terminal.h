@@ -8,6 +8,8 @@
 #include <string>
 #include <string_view>
 
+#include "client/agent/process/streams.h"
+#include "protocol/base/plain_text.h"
 #include "protocol/base/size_text.h"
 
 namespace sluice::cli {
@@ -21,8 +23,7 @@ struct Terminal {
   static Terminal look();
 };
 
-/// Writes to stderr, without the secrets in the text. A failure is ignored: there is nowhere to report it.
-void say(std::string_view text);
+using agent::say;
 
 /// Asks a question on stderr. Returns true only for y or yes.
 bool confirm(std::string_view question);
@@ -66,12 +67,5 @@ class Progress {
   double bytes_a_second_ = 0;
   bool on_screen_ = false;
 };
-
-/// `12,345`
-std::string count_text(std::uint64_t count);
-/// `1 record`, `2 records`
-std::string count_of(std::uint64_t count, std::string_view thing);
-/// Writes control characters and bytes that are not UTF-8 as \xHH, so that they cannot control a terminal.
-std::string visible(std::string_view bytes);
 
 }  // namespace sluice::cli

@@ -2,14 +2,10 @@
 
 #include <fmt/core.h>
 
-#include <functional>
-#include <map>
 #include <nlohmann/json.hpp>
 
-#include "client/cli/config/config_text.h"
 #include "protocol/base/base64.h"
 #include "protocol/base/utf8.h"
-#include "protocol/base/words.h"
 
 namespace sluice::cli {
 
@@ -47,36 +43,6 @@ int complain_of_config(const Session& session, std::string_view attempt, const E
       return session.complain(problem, "try again; `sluice config history` shows whether a change was made");
     default: return session.complain(attempt, Error{error.code, visible(error.message), error.retriable, 0});
   }
-}
-
-LayerRank layer_rank(std::string_view key) {
-  key.remove_prefix(key.find('/') + 1);
-  const std::string_view layer = key.substr(0, key.find('/')), owner = layer.substr(0, layer.find(','));
-  return {owner != "application", owner != layer};
-}
-
-std::map<std::string, std::string> variables_of(const Session& session, const std::vector<ConfigEntry>& entries) {
-  std::multimap<LayerRank, const ConfigEntry*, std::greater<>> strongest_first;
-  for (const ConfigEntry& entry : entries) strongest_first.emplace(layer_rank(entry.key), &entry);
-  std::map<std::string, const ConfigEntry*> winners;
-  std::map<std::string, std::string> variables;
-  for (const auto& [rank, entry] : strongest_first) {
-    const auto name = variable_name(entry->name);
-    if (!name || entry->value.find('\0') != std::string::npos) {
-      session.note(
-          fmt::format("'{}' is left out: a variable can't have its {}", visible(entry->name), name ? "value" : "name"));
-      continue;
-    }
-    const ConfigEntry* const winner = winners.emplace(*name, entry).first->second;
-    variables.emplace(*name, winner->value);
-    // Spring and .NET read variables in any letter case. So no spelling may keep the value of a weaker layer.
-    if (entry->name != *name && same_word(entry->name, *name))
-      variables[entry->name] = (layer_rank(winner->key) > rank ? winner : entry)->value;
-    else if (winner != entry)
-      session.note(
-          fmt::format("'{}' is left out: '{}' is {} already", visible(entry->name), visible(winner->name), *name));
-  }
-  return variables;
 }
 
 std::string value_text(std::string_view value) {

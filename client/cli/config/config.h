@@ -3,7 +3,6 @@
 
 #include <sluice/config.h>
 
-#include <compare>
 #include <nlohmann/json_fwd.hpp>
 
 #include "client/cli/verbs.h"
@@ -23,14 +22,6 @@ Flag comment_flag(std::string& into);
 /// Reports an error of a call for configuration. Returns kFailed.
 int complain_of_config(const Session& session, std::string_view attempt, const Error& error);
 
-/// The settings as variables of the environment. It notes those that can't be one.
-std::map<std::string, std::string> variables_of(const Session& session, const std::vector<ConfigEntry>& entries);
-/// The layer of a setting's key. The greater one wins.
-struct LayerRank {
-  bool of_service = false, of_profile = false;
-  auto operator<=>(const LayerRank&) const = default;
-};
-LayerRank layer_rank(std::string_view key);
 /// A value on one line, for people. A long one is cut.
 std::string value_text(std::string_view value);
 /// A terminal gets no control characters except line feeds and tabs.

@@ -8,6 +8,7 @@
 #include <mutex>
 #include <nlohmann/json.hpp>
 
+#include "client/agent/setting_variables.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/base/output.h"
 #include "client/cli/config/config.h"
@@ -67,7 +68,7 @@ ordered_json entry_json(const ConfigEntry& entry) {
 
 int print_variables(const Session& session, const std::vector<ConfigEntry>& entries) {
   std::string text;
-  for (const auto& [name, value] : variables_of(session, entries))
+  for (const auto& [name, value] : agent::variables_of(session, entries))
     text += name + "=" + (value.empty() ? "" : shell_word(value)) + "\n";
   return session.print(for_output(session, text));
 }
@@ -98,12 +99,12 @@ int print_settings(const Session& session, const ConfigReadOptions& given, const
 /// The entry that /spring puts first, among those with the name of `entries[first]`. There, each profile wins.
 std::size_t spring_winner(const std::vector<ConfigEntry>& entries, std::size_t first) {
   for (std::size_t nth = first; nth < entries.size() && entries[nth].name == entries[first].name; ++nth)
-    if (layer_rank(entries[nth].key).of_profile) return nth;
+    if (agent::layer_rank(entries[nth].key).of_profile) return nth;
   return first;
 }
 
 std::size_t spring_layer(const ConfigEntry& entry) {
-  const LayerRank rank = layer_rank(entry.key);
+  const agent::LayerRank rank = agent::layer_rank(entry.key);
   return (rank.of_profile ? 2U : 0U) + (rank.of_service ? 1U : 0U);
 }
 

@@ -20,8 +20,6 @@ namespace {
 
 using WritesByKey = std::map<std::string, ConfigWrite>;
 
-bool is_letter_or_digit(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9'); }
-
 constexpr std::string_view kWhitespace = " \t\r\n";
 
 std::string_view from_first_word(std::string_view text) {
@@ -360,17 +358,6 @@ Result<ConfigFile> parse_config_file(std::string_view bytes, std::string_view fi
   if (format == "yaml") return parse_yaml_settings(text);
   if (format == "json") return parse_json_settings(text);
   return parse_variables(text, format.empty());
-}
-
-std::optional<std::string> variable_name(std::string_view setting) {
-  std::string name;
-  for (const char c : setting) {
-    if (c == '-' || c == ']') continue;
-    if (!is_letter_or_digit(c) && c != '.' && c != '_' && c != '[') return std::nullopt;
-    name += c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c == '.' || c == '[' ? '_' : c;
-  }
-  if (name.empty() || (name.front() >= '0' && name.front() <= '9')) return std::nullopt;
-  return name;
 }
 
 }  // namespace sluice::cli

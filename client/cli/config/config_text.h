@@ -25,8 +25,4 @@ Result<ConfigFile> parse_config_file(std::string_view bytes, std::string_view fi
 /// Converts UTF-16 to UTF-8. Windows' PowerShell writes UTF-16 when it redirects a program's output.
 std::string without_byte_order_mark(std::string_view bytes);
 
-/// Spring's rule: dots become `_`, dashes are removed, and letters become capitals. `hosts[0].name` is HOSTS_0_NAME.
-/// Returns nothing if the result is not the name of a variable.
-std::optional<std::string> variable_name(std::string_view setting);
-
 }  // namespace sluice::cli

@@ -6,8 +6,8 @@
 #include <cstdlib>
 #include <memory>
 
+#include "client/agent/process/child_process.h"
 #include "client/cli/base/moment.h"
-#include "client/cli/services/child_process.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {
@@ -48,14 +48,14 @@ Result<Lock> take_lock(const Session& session, const Client& client, const std::
 }
 
 /// A pause between the two readings must not prolong the lease, so the clock is read first.
-void renew_lease(ProgramLease& lease, const Lock& lock) {
+void renew_lease(agent::ProgramLease& lease, const Lock& lock) {
   const auto now = std::chrono::steady_clock::now();
   const milliseconds left = lock.time_left();
   lease.until = left > milliseconds(0) ? now + left : std::min(now, lease.until.load());
 }
 
 /// Passes signals on until all processes of the program have ended.
-int supervise_holder(const Session& session, ChildProcess& child, const Lock& lock, ProgramLease& lease,
+int supervise_holder(const Session& session, agent::ChildProcess& child, const Lock& lock, agent::ProgramLease& lease,
                      milliseconds kill_after) {
   bool is_lost = false;
   while (child.has_processes()) {
@@ -96,13 +96,13 @@ int run_with_lock(Session& session, const LockVerbOptions& given) {
     session.complain(attempt + ": " + visible(lock.error().message), "`sluice session list` shows its holder");
     return kLockIsTaken;
   }
-  const auto lease = ProgramLease::make();
+  const auto lease = agent::ProgramLease::make();
   if (!lease) {
     session.complain("there is no memory to start the program", "end other programs, and try again");
     return kFailed;
   }
   renew_lease(*lease, *lock);
-  ChildProcess child;
+  agent::ChildProcess child;
   const auto started =
       child.start(given.command, {{kFenceVariable, std::to_string(lock->fence())}}, kill_after, lease.get());
   if (!started)

@@ -10,9 +10,9 @@
 
 #include "client/cli/base/moment.h"
 #include "client/cli/base/terminal.h"
-#include "client/cli/telemetry/trace_context.h"
 #include "client/telemetry/severity.h"
 #include "client/telemetry/topics.h"
+#include "client/telemetry/trace_context.h"
 #include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
 
@@ -61,7 +61,7 @@ int own_severity(std::string_view line) {
 }
 
 std::string id_of_line(std::string_view line, otlp::Field field, std::size_t digits) {
-  return whole_id(hex_of_id(otlp::bytes_in(line, field)), digits).value_or("");
+  return telemetry::whole_id(telemetry::hex_of_id(otlp::bytes_in(line, field)), digits).value_or("");
 }
 
 /// The usual id NAME-PORT is the same on all hosts, and becomes HOST:PORT. A UUID becomes its first part.
@@ -122,7 +122,7 @@ std::string line_for_people(std::string_view service, const otlp::Origin& origin
                                  code(alarm), kLevels[(severity + 3) / 4], plain, code("\x1b[36m"), service, plain,
                                  instance.empty() ? "" : "[" + visible(instance) + "]");
   write_indented(content, text);
-  if (const std::string trace = id_of_line(line, otlp::line::kTrace, kTraceIdDigits);
+  if (const std::string trace = id_of_line(line, otlp::line::kTrace, telemetry::kTraceIdDigits);
       content.find(trace) == std::string::npos)
     text += fmt::format(" {}trace_id={}{}", dim, trace, plain);
   return text += '\n';
@@ -145,8 +145,8 @@ std::string line_as_json(std::string_view service, const otlp::Origin& origin, s
   add("level", severity == 0 ? "" : telemetry::level_name(severity));
   add("event", otlp::bytes_in(line, otlp::line::kEvent));
   otlp::write_text_json(message_of(line), json += R"(,"message":)");
-  add("trace_id", id_of_line(line, otlp::line::kTrace, kTraceIdDigits));
-  add("span_id", id_of_line(line, otlp::line::kSpan, kSpanIdDigits));
+  add("trace_id", id_of_line(line, otlp::line::kTrace, telemetry::kTraceIdDigits));
+  add("span_id", id_of_line(line, otlp::line::kSpan, telemetry::kSpanIdDigits));
   otlp::write_attributes_json(line, otlp::line::kAttributes, json += R"(,"attributes":)");
   otlp::write_origin_json(origin, json += ',');
   return json += "}\n";
@@ -155,7 +155,7 @@ std::string line_as_json(std::string_view service, const otlp::Origin& origin, s
 }  // namespace
 
 LinePicker::LinePicker(LogFilter filter, LogForm form) : filter_(std::move(filter)), form_(form) {
-  for (const std::string& trace : filter_.traces) trace_bytes_.push_back(bytes_of_id(trace));
+  for (const std::string& trace : filter_.traces) trace_bytes_.push_back(telemetry::bytes_of_id(trace));
   if (!filter_.text) return;
   if (filter_.ignore_case) filter_.text = lower_cased(*filter_.text);
   if (filter_.ignore_case &&
@@ -164,7 +164,8 @@ LinePicker::LinePicker(LogFilter filter, LogForm form) : filter_(std::move(filte
     return;
   }
   // People also search for the id of a trace in this way.
-  if (whole_id(*filter_.text, kTraceIdDigits) != filter_.text) literals_ = literal_parts_of(*filter_.text);
+  if (telemetry::whole_id(*filter_.text, telemetry::kTraceIdDigits) != filter_.text)
+    literals_ = literal_parts_of(*filter_.text);
 }
 
 bool LinePicker::has(std::string_view bytes, std::string_view part) {
@@ -195,8 +196,8 @@ bool LinePicker::passes(std::string_view service, const otlp::Origin& origin, st
   if (!filter_.text) return true;
   if (!folded_.empty()) return folded_letters(content_of(line)).find(folded_) != std::wstring::npos;
   const std::string_view text = *filter_.text;
-  return has(content_of(line), text) ||
-         (text.size() == kTraceIdDigits && hex_of_id(otlp::bytes_in(line, otlp::line::kTrace)) == text);
+  return has(content_of(line), text) || (text.size() == telemetry::kTraceIdDigits &&
+                                         telemetry::hex_of_id(otlp::bytes_in(line, otlp::line::kTrace)) == text);
 }
 
 void LinePicker::pick(const Record& record, const std::function<void(ShownLine)>& take) {

@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "client/cli/telemetry/otlp_reader.h"
+#include "client/telemetry/otlp_reader.h"
 
 namespace sluice::cli {
 

@@ -34,7 +34,7 @@ std::optional<LogFilter> log_filter_of(const Session& session, const LogsOptions
   };
   LogFilter filter = given.filter;
   filter.least_severity = telemetry::severity_named(given.level.value_or("")).value_or(0);
-  if (const auto trace = typed_trace_id(given.trace.value_or(""))) filter.traces = {*trace};
+  if (const auto trace = telemetry::typed_trace_id(given.trace.value_or(""))) filter.traces = {*trace};
   if (given.level && filter.least_severity == 0)
     return misused(fmt::format("--level is trace, debug, info, warn, error or fatal, not '{}'", *given.level),
                    "for example --level warn");

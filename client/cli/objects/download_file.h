@@ -7,7 +7,7 @@
 
 #include <string>
 
-#include "client/cli/base/descriptor.h"
+#include "client/agent/process/descriptor.h"
 
 namespace sluice::cli {
 
@@ -26,7 +26,7 @@ class DownloadFile {
   Result<void> open_directly(int fd);
   Result<void> open_draft(mode_t mode);
 
-  Descriptor file_;
+  agent::Descriptor file_;
   std::string path_;        ///< empty: the target is written directly
   std::string draft_path_;  ///< in the same directory
   bool has_draft_name_ = false;

@@ -2,7 +2,7 @@
 
 #include <fmt/core.h>
 
-#include "client/cli/base/error_stream.h"
+#include "client/agent/process/error_stream.h"
 #include "client/cli/base/terminal.h"
 
 namespace sluice::cli {
@@ -26,7 +26,7 @@ bool FailedAttempts::follow(const Admin& admin, const std::string& queue) {
     if (first.state && !first.state->ready()) break;
     lines += report(first);
   }
-  write_errors(lines, [] { return true; });  // the caller renews the leases, so it can't wait for room
+  agent::write_errors(lines, [] { return true; });  // the caller renews the leases, so it can't wait for room
   if (!asked_.empty()) return true;
   {
     const std::lock_guard lock(mutex_);

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "client/cli/services/kept_program.h"
+#include "client/agent/process/kept_program.h"
 #include "protocol/base/utf8.h"
 
 namespace sluice::cli {
@@ -22,8 +22,8 @@ void FailureReason::add(std::string_view bytes) {
 
 std::string FailureReason::text(int status) const {
   const std::string all = to_utf8(tail_.substr(0, tail_.find_last_not_of(kReasonBlanks) + 1));
-  if (all.empty()) return ending_text(status);
-  const std::string prefix = WIFSIGNALED(status) ? ending_text(status) + ": " : "";
+  if (all.empty()) return agent::ending_text(status);
+  const std::string prefix = WIFSIGNALED(status) ? agent::ending_text(status) + ": " : "";
   std::size_t from = all.size() - std::min(all.size(), kJobReasonBytes - prefix.size());
   if (const std::size_t line = from == 0 ? 0 : all.find('\n', from - 1); line != std::string::npos) from = line;
   while (utf8_sequence(std::string_view(all).substr(from)) == 0) ++from;

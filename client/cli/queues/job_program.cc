@@ -9,13 +9,13 @@
 #include <cerrno>
 #include <csignal>
 
-#include "client/cli/base/descriptor.h"
-#include "client/cli/base/error_stream.h"
+#include "client/agent/process/descriptor.h"
+#include "client/agent/process/error_stream.h"
+#include "client/agent/process/kept_program.h"
 #include "client/cli/base/output.h"
 #include "client/cli/queues/failure_reason.h"
 #include "client/cli/records/record_json.h"
-#include "client/cli/services/kept_program.h"
-#include "client/cli/telemetry/trace_context.h"
+#include "client/telemetry/trace_context.h"
 
 namespace sluice::cli {
 namespace {
@@ -33,7 +33,7 @@ int write_job_input(int fd, const Record& record, bool as_json) {
 }
 
 /// Copies the bytes that are in the pipe now. Returns whether there were some.
-bool pass_errors_on(int fd, const ProgramLease& lease, FailureReason& reason) {
+bool pass_errors_on(int fd, const agent::ProgramLease& lease, FailureReason& reason) {
   int size = 0;
   if (ioctl(fd, FIONREAD, &size) != 0 || size <= 0) return false;
   std::string piece(static_cast<std::size_t>(size), '\0');
@@ -41,12 +41,14 @@ bool pass_errors_on(int fd, const ProgramLease& lease, FailureReason& reason) {
   if (got <= 0) return false;
   piece.resize(static_cast<std::size_t>(got));
   reason.add(piece);
-  write_errors(piece, [&lease] { return lease.ended || std::chrono::steady_clock::now() >= lease.until.load(); });
+  agent::write_errors(piece,
+                      [&lease] { return lease.ended || std::chrono::steady_clock::now() >= lease.until.load(); });
   return true;
 }
 
 /// Returns when the keeper has ended. It does not wait for the end of `errors`, which any process may hold open.
-std::optional<int> follow_job_program(int status_pipe, int errors, const ProgramLease& lease, FailureReason& reason) {
+std::optional<int> follow_job_program(int status_pipe, int errors, const agent::ProgramLease& lease,
+                                      FailureReason& reason) {
   pollfd waited[] = {{status_pipe, 0, 0}, {errors, POLLIN, 0}};
   while (waited[0].revents == 0)
     if (poll(waited, 2, -1) > 0 && waited[1].revents != 0 && !pass_errors_on(errors, lease, reason)) waited[1].fd = -1;
@@ -62,29 +64,30 @@ JobProgram::JobProgram(std::vector<std::string> command, bool takes_json)
   for (char** one = environ; *one != nullptr; ++one)
     if (const std::string_view text = *one; !text.starts_with(kJobVariable) && !text.starts_with(kAttemptVariable))
       environment_.emplace_back(text);
-  open_files_ = raise_open_files();
+  open_files_ = agent::raise_open_files();
 }
 
 void JobProgram::prepare_process(int input, int errors) const {
   dup2(input, STDIN_FILENO);
   dup2(errors, STDERR_FILENO);
-  enter_own_session(open_files_);
+  agent::enter_own_session(open_files_);
 }
 
-Result<JobProgram::Ending> JobProgram::run(const Job& job, ProgramLease& lease) const {
-  Descriptor input(memfd_create("job", MFD_CLOEXEC));
-  Pipe errors;
-  if (input.fd() < 0 || !errors.open()) return cannot_run(errno);
-  if (const int failure = write_job_input(input.fd(), job.record(), takes_json_)) return cannot_run(failure);
+Result<JobProgram::Ending> JobProgram::run(const Job& job, agent::ProgramLease& lease) const {
+  agent::Descriptor input(memfd_create("job", MFD_CLOEXEC));
+  agent::Pipe errors;
+  if (input.fd() < 0 || !errors.open()) return agent::cannot_run(errno);
+  if (const int failure = write_job_input(input.fd(), job.record(), takes_json_)) return agent::cannot_run(failure);
   lseek(input.fd(), 0, SEEK_SET);
   std::vector<std::string> environment = environment_;
   environment.push_back(kJobVariable + job.id());
   environment.push_back(kAttemptVariable + std::to_string(job.attempt()));
-  hand_on({job.record().traceparent().value_or(""), job.record().header(kTracestate).value_or("")}, environment);
-  const auto kept = start_kept_program(command_, std::move(environment), kLeftoverPatience, &lease,
-                                       [&] { prepare_process(input.fd(), errors.write_end.fd()); });
+  telemetry::hand_on(
+      {job.record().traceparent().value_or(""), job.record().header(telemetry::kTracestate).value_or("")}, environment);
+  const auto kept = agent::start_kept_program(command_, std::move(environment), kLeftoverPatience, &lease,
+                                              [&] { prepare_process(input.fd(), errors.write_end.fd()); });
   if (!kept) return kept.error();
-  const Descriptor status_pipe(kept->status_pipe);
+  const agent::Descriptor status_pipe(kept->status_pipe);
   input.reset();
   errors.write_end.reset();
   FailureReason reason;

@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#include "client/cli/services/program_lease.h"
+#include "client/agent/process/program_lease.h"
 
 namespace sluice::cli {
 
@@ -30,7 +30,7 @@ class JobProgram {
   /// Raises this process's limit of open files, because each run takes some. The program gets the old limit.
   JobProgram(std::vector<std::string> command, bool takes_json);
   /// Errors: those of start_kept_program().
-  Result<Ending> run(const Job& job, ProgramLease& lease) const;
+  Result<Ending> run(const Job& job, agent::ProgramLease& lease) const;
 
  private:
   void prepare_process(int input, int errors) const;

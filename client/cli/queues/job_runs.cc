@@ -8,10 +8,10 @@
 #include <cerrno>
 #include <csignal>
 
-#include "client/cli/base/error_stream.h"
+#include "client/agent/process/error_stream.h"
+#include "client/agent/process/kept_program.h"
 #include "client/cli/base/output.h"
-#include "client/cli/services/kept_program.h"
-#include "client/cli/telemetry/trace_context.h"
+#include "client/telemetry/trace_context.h"
 
 namespace sluice::cli {
 namespace {
@@ -20,10 +20,10 @@ namespace {
 constexpr std::chrono::milliseconds kJobKillTime{150};
 
 /// A pause between the two readings must not prolong the lease, so the clock is read first.
-void renew_job_lease(const Job& job, ProgramLease& lease) {
+void renew_job_lease(const Job& job, agent::ProgramLease& lease) {
   const auto now = std::chrono::steady_clock::now();
   const std::chrono::milliseconds left = job.time_left();
-  lease.until = left == std::chrono::milliseconds::max() ? ProgramLease::Time::max() : now + left - kJobKillTime;
+  lease.until = left == std::chrono::milliseconds::max() ? agent::ProgramLease::Time::max() : now + left - kJobKillTime;
 }
 
 bool has_exit_status(int status, int number) { return WIFEXITED(status) && WEXITSTATUS(status) == number; }
@@ -40,9 +40,9 @@ bool has_lost_output_reader() {
 
 }  // namespace
 
-bool JobRuns::admit(const Job& job, ProgramLease* lease) {
+bool JobRuns::admit(const Job& job, agent::ProgramLease* lease) {
   const std::lock_guard lock(mutex_);
-  if (lease == nullptr) start_failure_ = cannot_run(ENOMEM);
+  if (lease == nullptr) start_failure_ = agent::cannot_run(ENOMEM);
   stopped_ |= lease == nullptr || interrupt_.raised();
   if (lease == nullptr || stopped_) return false;
   // Only per_key limits the time. The next job of the key may begin then, so the program gets no time to clean up.
@@ -54,7 +54,7 @@ bool JobRuns::admit(const Job& job, ProgramLease* lease) {
 
 void JobRuns::run(Job job) {
   if (job.lost()) return;
-  const auto lease = ProgramLease::make();
+  const auto lease = agent::ProgramLease::make();
   const bool is_settled = admit(job, lease.get()) && settle(job, program_.run(job, *lease));
   const std::lock_guard lock(mutex_);
   running_.erase(&job);
@@ -71,7 +71,7 @@ bool JobRuns::settle(const Job& job, const Result<JobProgram::Ending>& ending) {
   }
   if (!ending->status) {
     job.retry("the lease was not renewed, so `sluice work` killed the program");
-    note_briefly(fmt::format("job {} has lost its lease, so its program was killed", job.id()));
+    agent::note_briefly(fmt::format("job {} has lost its lease, so its program was killed", job.id()));
     return true;
   }
   const int status = *ending->status;
@@ -90,10 +90,10 @@ bool JobRuns::settle(const Job& job, const Result<JobProgram::Ending>& ending) {
                 failures->add(id, attempt, outcome);
               });
   // Under `service run --logs`, these fields put the line into the job's trace.
-  const auto context = parse_traceparent(job.record().traceparent().value_or(""));
-  note_briefly(fmt::format("job {} {} attempt {}: {}{}", job.id(), is_dead ? "is dead after" : "has failed in",
-                           job.attempt(), ending_text(status),
-                           context ? " level=error trace_id=" + context->trace : ""));
+  const auto context = telemetry::parse_traceparent(job.record().traceparent().value_or(""));
+  agent::note_briefly(fmt::format("job {} {} attempt {}: {}{}", job.id(), is_dead ? "is dead after" : "has failed in",
+                                  job.attempt(), agent::ending_text(status),
+                                  context ? " level=error trace_id=" + context->trace : ""));
   return true;
 }
 

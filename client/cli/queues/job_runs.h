@@ -40,7 +40,7 @@ class JobRuns {
   FailedAttempts& failures() const { return *failures_; }
 
  private:
-  bool admit(const Job& job, ProgramLease* lease);
+  bool admit(const Job& job, agent::ProgramLease* lease);
   /// Returns false if the job is not to blame for its failure.
   bool settle(const Job& job, const Result<JobProgram::Ending>& ending);
 
@@ -48,7 +48,7 @@ class JobRuns {
   const JobProgram program_;
   const std::shared_ptr<FailedAttempts> failures_ = std::make_shared<FailedAttempts>();
   mutable std::mutex mutex_;  ///< guards the members below
-  std::map<const Job*, ProgramLease*> running_;
+  std::map<const Job*, agent::ProgramLease*> running_;
   std::vector<Job> unwanted_;
   bool stopped_ = false, killed_ = false;
   std::optional<Error> start_failure_;

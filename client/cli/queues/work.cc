@@ -9,7 +9,7 @@
 #include <sstream>
 #include <thread>
 
-#include "client/cli/base/error_stream.h"
+#include "client/agent/process/error_stream.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/queues/job_runs.h"
 #include "client/cli/queues/queue.h"
@@ -97,7 +97,7 @@ int Working::begin(const Client& client) {
     return session_.complain(visible(worker.error().message), "`sluice topic create NAME` makes it, or give --create");
   if (!worker) return complain_of_queue(session_, "work on", given_.queue, worker.error());
   worker_ = std::move(*worker);
-  note_briefly(fmt::format("working on the queue '{}'", visible(given_.queue)));
+  agent::note_briefly(fmt::format("working on the queue '{}'", visible(given_.queue)));
   return kDone;
 }
 
@@ -119,7 +119,7 @@ bool Working::is_empty(const Admin& admin) {
   const auto told = std::exchange(question_, std::nullopt)->get();
   if (!told && told.error().code == ErrorCode::unauthorized) failure_ = told.error();
   if (told && !std::exchange(is_paused_, told->queue.paused) && is_paused_)
-    note_briefly("the queue is paused, so its ready jobs wait for `sluice queue resume`");
+    agent::note_briefly("the queue is paused, so its ready jobs wait for `sluice queue resume`");
   return told && counts.taken == taken_when_asked_ &&
          std::ranges::none_of(told->partitions, [this](const auto& partition) { return has_our_jobs(partition); });
 }
@@ -139,7 +139,7 @@ Result<void> Working::wind_down() const {
   worker_.set_parallel(0);
   runs_->stop();
   if (const std::size_t jobs = runs_->running(); jobs != 0 && grace_.count() != 0 && !worker_.failure())
-    note_briefly(fmt::format("waiting up to {} for {}", duration_text(grace_.count()), count_of(jobs, "job")));
+    agent::note_briefly(fmt::format("waiting up to {} for {}", duration_text(grace_.count()), count_of(jobs, "job")));
   await_programs(grace_, true);
   runs_->kill();
   await_programs(kKilledJobsPatience, false);
@@ -159,7 +159,7 @@ int Working::report(const Result<void>& closed) const {
        {std::pair(counts.retried - used_up, "failed"), std::pair(counts.rejected + used_up, "dead"),
         std::pair(counts.postponed, "given back"), std::pair(counts.lost, "without a confirmed outcome")})
     if (count != 0) summary += fmt::format(", {} {}", count_text(count), what);
-  note_briefly(summary);
+  agent::note_briefly(summary);
   if (const auto failure = runs_->start_failure()) {
     session_.complain(fmt::format("cannot start '{}': {}", visible(given_.command.front()), failure->message),
                       "name the program behind --, with its path; a line for the shell needs `sh -c`");
@@ -186,7 +186,7 @@ int Working::run() {
     interrupt_->sleep(kWorkTurn);
   }
   if (runs_->stopped() && !interrupt_->raised() && !runs_->start_failure())
-    note_briefly("standard output has no reader any more, so this worker takes no further jobs");
+    agent::note_briefly("standard output has no reader any more, so this worker takes no further jobs");
   const Result<void> closed = wind_down();
   while (runs_->failures().follow(admin, given_.queue)) std::this_thread::sleep_for(kWorkTurn);
   return report(closed);

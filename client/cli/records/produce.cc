@@ -20,8 +20,8 @@
 #include "client/cli/records/produce_transaction.h"
 #include "client/cli/records/record_format.h"
 #include "client/cli/records/record_json.h"
-#include "client/cli/telemetry/trace_context.h"
 #include "client/cli/topics/topic_facts.h"
+#include "client/telemetry/trace_context.h"
 #include "protocol/base/saved_text.h"
 
 namespace sluice::cli {
@@ -145,7 +145,7 @@ int Producing::check_flags() {
     headers_.push_back(*header);
   }
   if (std::ranges::count(headers_, kTraceparent, &Header::key) == 0)
-    for (const Header& header : inherited_trace_headers()) headers_.push_back(header);
+    for (const Header& header : telemetry::inherited_trace_headers()) headers_.push_back(header);
   if (given_.partition && (*given_.partition < 0 || *given_.partition > INT32_MAX))
     return session_.misused("--partition is a number from 0 on", "`sluice topic describe TOPIC` shows the partitions");
   return given_.delay || given_.at ? check_due_time() : kDone;

@@ -11,8 +11,8 @@
 
 #include "client/cli/base/headers.h"
 #include "client/cli/records/record_json.h"
-#include "client/cli/telemetry/trace_context.h"
 #include "client/cli/verbs.h"
+#include "client/telemetry/trace_context.h"
 
 namespace sluice::cli {
 namespace {
@@ -84,7 +84,7 @@ int request(Session& session, const RequestOptions& given) {
     asked.headers.push_back({std::string(header->key), std::string(*header->value)});
   }
   if (std::ranges::count(asked.headers, kTraceparent, &OwnedHeader::key) == 0)
-    for (const Header& header : inherited_trace_headers())
+    for (const Header& header : telemetry::inherited_trace_headers())
       asked.headers.push_back({std::string(header.key), std::string(header.value.value_or(""))});
   if (given.body && *given.body != "-") {
     asked.body = *given.body;

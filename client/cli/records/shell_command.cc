@@ -14,9 +14,9 @@
 #include <cstring>
 #include <vector>
 
+#include "client/agent/process/descriptor.h"
 #include "client/cli/base/broker_choice.h"
-#include "client/cli/base/descriptor.h"
-#include "client/cli/telemetry/trace_context.h"
+#include "client/telemetry/trace_context.h"
 
 namespace sluice::cli {
 namespace {
@@ -42,12 +42,12 @@ std::vector<std::string> command_variables(const std::string& subject, const Inv
       if (one.key == name) return one.value;
     return {};
   };
-  hand_on({header(kTraceparent), header(kTracestate)}, variables);
+  telemetry::hand_on({header(kTraceparent), header(telemetry::kTracestate)}, variables);
   return variables;
 }
 
 /// Returns 0, or errno.
-int spawn(const std::string& command, std::vector<std::string> variables, const Pipe& in, const Pipe& out,
+int spawn(const std::string& command, std::vector<std::string> variables, const agent::Pipe& in, const agent::Pipe& out,
           pid_t& child) {
   posix_spawn_file_actions_t actions;
   posix_spawn_file_actions_init(&actions);
@@ -74,8 +74,8 @@ int spawn(const std::string& command, std::vector<std::string> variables, const 
 }
 
 /// Writes `input` to the command and reads its output, until the command closes that. Returns nothing on success.
-std::optional<Error> talk(Pipe& in, Pipe& out, std::string_view input, Clock::time_point deadline, std::size_t most,
-                          std::string& output) {
+std::optional<Error> talk(agent::Pipe& in, agent::Pipe& out, std::string_view input, Clock::time_point deadline,
+                          std::size_t most, std::string& output) {
   fcntl(in.write_end.fd(), F_SETFL, O_NONBLOCK);
   while (true) {
     if (input.empty()) in.write_end.reset();
@@ -122,7 +122,7 @@ std::optional<int> await_end(pid_t child, Clock::time_point deadline) {
 Result<std::string> run_command(const std::string& command, const std::string& subject, const Invocation& request,
                                 std::chrono::milliseconds limit, std::size_t most_output) {
   const auto deadline = Clock::now() + limit;
-  Pipe in, out;
+  agent::Pipe in, out;
   if (!in.open() || !out.open()) return failed("making a pipe", errno);
   pid_t child = -1;
   if (const int failure = spawn(command, command_variables(subject, request), in, out, child); failure != 0)

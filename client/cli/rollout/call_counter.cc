@@ -5,8 +5,8 @@
 
 #include <utility>
 
-#include "client/cli/telemetry/otlp_reader.h"
 #include "client/gateway/definitions/figures.h"
+#include "client/telemetry/otlp_reader.h"
 #include "client/telemetry/topics.h"
 #include "protocol/base/words.h"
 

@@ -1,42 +1,61 @@
 // `sluice service run`: starts a program with its configuration, and registers it while it runs.
-#include "client/cli/mesh/agent/agent.h"
-#include "client/cli/run/note_queue.h"
-#include "client/cli/run/single_program.h"
-#include "client/cli/run/supervisor.h"
+#include "client/agent/mesh/agent.h"
+#include "client/agent/process/note_queue.h"
+#include "client/agent/supervisor/single_program.h"
+#include "client/agent/supervisor/supervisor.h"
+#include "client/cli/run/run_flags.h"
 
 namespace sluice::cli {
 namespace {
 
-int run_in_mesh(Session& session, const ServiceRunOptions& given, RegisterOptions options,
-                const agent::MeshPlan& plan) {
-  // A reader of our notes that hangs must not stop renewals and revocations.
-  const auto notes = NoteQueue::start();
+/// A reader of our notes that hangs must not stop restarts, renewals and revocations.
+int with_queued_notes(Session& session, const std::function<int()>& work) {
+  const auto notes = agent::NoteQueue::start();
   session.take_note = [notes](std::string line) { notes->add(std::move(line)); };
-  session.warns = true;
-  agent::Agent mesh(session, given, plan);
-  int status = mesh.prepare(options);
-  if (status == kDone) status = run_single_program(session, given, std::move(options), &mesh);
+  const int status = work();
   notes->flush();
   return status;
 }
 
-int run_service(Session& session, const ServiceRunOptions& given) {
-  auto options = given.registration(session);
+int run_alone(Session& session, const agent::RunOptions& options, RegisterOptions instance, agent::Agent* mesh) {
+  const auto client = session.connect({}, options.cache_dir);
+  return client ? agent::run_single_program(session, options, *client, std::move(instance), mesh) : kFailed;
+}
+
+int run_in_mesh(Session& session, const agent::RunOptions& options, const agent::MeshPlan& plan) {
+  session.warns = true;
+  agent::Agent mesh(session, options, plan);
+  RegisterOptions instance = options.instance;
+  const int status = mesh.prepare(instance);
+  return status == kDone ? run_alone(session, options, std::move(instance), &mesh) : status;
+}
+
+int run_copies(Session& session, const agent::RunOptions& options, const agent::CopyPlan& plan) {
+  agent::CopyRoom room;
+  const auto broker = session.choose_broker();
+  const int missing = room.claim(session, options, plan, broker ? std::optional(broker->text) : std::nullopt);
+  if (missing != kDone) return missing;
+  const auto client = session.connect({}, options.cache_dir);
+  return client ? agent::supervise_copies({session, options, plan, room, *client}) : kFailed;
+}
+
+int run_service(Session& session, const RunFlags& given) {
+  const auto options = given.options(session);
   if (!options) return kUsage;
   if (given.name.empty()) return session.misused("the name is empty", "name the service before the flags");
-  const auto mesh = agent::plan_mesh(session, given, *options);
+  const auto mesh = plan_mesh(session, given, options->instance);
   if (!mesh) return kUsage;
-  const auto plan = plan_copies(session, given, *options);
+  const auto plan = plan_copies(session, given, options->instance);
   if (!plan) return kUsage;
-  if (given.instances) return supervise_copies(session, given, *plan);
-  if (given.mesh) return run_in_mesh(session, given, std::move(*options), *mesh);
-  return run_single_program(session, given, std::move(*options), nullptr);
+  if (given.instances) return with_queued_notes(session, [&] { return run_copies(session, *options, *plan); });
+  if (given.mesh) return with_queued_notes(session, [&] { return run_in_mesh(session, *options, *mesh); });
+  return run_alone(session, *options, options->instance, nullptr);
 }
 
 }  // namespace
 
 Command service_run_verb(Session& session) {
-  auto given = std::make_shared<ServiceRunOptions>();
+  auto given = std::make_shared<RunFlags>();
   Command verb;
   verb.name = "run";
   verb.summary = "start a program with its configuration, and register it while it runs";
@@ -100,7 +119,7 @@ Command service_run_verb(Session& session) {
        {},
        Completes::files}};
   for (Flag& flag : given->instance.flags()) verb.flags.push_back(std::move(flag));
-  for (Flag& flag : agent::mesh_flags(*given)) verb.flags.push_back(std::move(flag));
+  for (Flag& flag : mesh_flags(*given)) verb.flags.push_back(std::move(flag));
   verb.instead = "put -- before the program, so that its flags are not read as ours";
   verb.examples = {{"sluice service run orders --port 8080 -- ./orders", "any program becomes an instance"},
                    {"sluice service run orders --port 8080 --version 1.5.0 --check /health -- ./orders",

@@ -17,8 +17,8 @@
 #include <fstream>
 #include <sstream>
 
+#include "client/agent/process/kept_program.h"
 #include "client/cli/sandbox/sandbox_directory.h"
-#include "client/cli/services/kept_program.h"
 
 namespace sluice::cli {
 namespace {
@@ -55,8 +55,8 @@ bool becomes_readable(int fd, std::chrono::milliseconds limit) {
 
 [[noreturn]] void become_sluiced(std::vector<std::string> words, pid_t warden, int output, const std::string& log) {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  const Descriptor nothing(::open("/dev/null", O_RDONLY));
-  const Descriptor errors(::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND, 0600));
+  const agent::Descriptor nothing(::open("/dev/null", O_RDONLY));
+  const agent::Descriptor errors(::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND, 0600));
   if (::getppid() != warden || nothing.fd() < 0) ::_exit(kFailed);
   ::dup2(nothing.fd(), STDIN_FILENO);
   ::dup2(output, STDOUT_FILENO);
@@ -131,7 +131,7 @@ bool SandboxBroker::start(const Session& session, const std::vector<std::string>
   if (std::array<int, 2> ends{};
       output_.open() && ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) == 0) {
     socket_.reset(ends[0]);
-    const Descriptor theirs(ends[1]);
+    const agent::Descriptor theirs(ends[1]);
     warden_ = ::fork();
     if (warden_ == 0) become_warden(words, directory_, theirs.fd(), output_.write_end.fd());
   }
@@ -177,7 +177,7 @@ std::optional<std::string> SandboxBroker::ending(std::chrono::milliseconds wait)
   if (!becomes_readable(socket_.fd(), wait)) return std::nullopt;
   int status = 0;
   const bool is_told = ::recv(socket_.fd(), &status, sizeof status, MSG_PEEK) > 0;
-  return (is_told ? ending_text(status) : "its parent process has ended") + end_of_log();
+  return (is_told ? agent::ending_text(status) : "its parent process has ended") + end_of_log();
 }
 
 std::string SandboxBroker::end_of_log() const {

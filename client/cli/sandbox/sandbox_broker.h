@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "client/cli/base/descriptor.h"
+#include "client/agent/process/descriptor.h"
 #include "client/cli/base/session.h"
 
 namespace sluice::cli {
@@ -41,8 +41,8 @@ class SandboxBroker {
   std::string end_of_log() const;
 
   std::string directory_, ready_line_;
-  Descriptor lock_, socket_;
-  Pipe output_;
+  agent::Descriptor lock_, socket_;
+  agent::Pipe output_;
   pid_t warden_ = -1;
 };
 

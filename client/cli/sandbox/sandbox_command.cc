@@ -6,7 +6,7 @@
 #include <array>
 #include <cstdlib>
 
-#include "client/cli/services/child_process.h"
+#include "client/agent/process/child_process.h"
 
 namespace sluice::cli {
 namespace {
@@ -75,7 +75,7 @@ int run_in_sandbox(const Session& session, const SandboxBroker& broker, std::vec
   const auto prepare = [&] {
     if (variables.contains("PATH")) ::setenv("PATH", variables.at("PATH").c_str(), 1);
   };
-  ChildProcess child;
+  agent::ChildProcess child;
   if (const auto started = child.start(command, {}, kSandboxKillAfter, nullptr, {variables, prepare}); !started) {
     session.misused(
         fmt::format("cannot start '{}': {}", visible(command.front()), started.error().message),

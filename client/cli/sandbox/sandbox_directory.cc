@@ -27,7 +27,7 @@ void remove_abandoned_sandboxes(const std::filesystem::path& parent) {
   std::error_code error;
   for (std::filesystem::directory_iterator at(parent, error), end; !error && at != end; at.increment(error)) {
     if (!at->path().filename().string().starts_with(kSandboxPrefix)) continue;
-    const Descriptor directory(::open(at->path().c_str(), kOpenSandbox));
+    const agent::Descriptor directory(::open(at->path().c_str(), kOpenSandbox));
     struct stat facts{};
     if (directory.fd() < 0 || ::fstat(directory.fd(), &facts) != 0 || facts.st_uid != ::geteuid()) continue;
     if (::access(sandbox_mark(at->path()).c_str(), F_OK) == 0 && ::flock(directory.fd(), LOCK_EX | LOCK_NB) == 0)
@@ -37,7 +37,7 @@ void remove_abandoned_sandboxes(const std::filesystem::path& parent) {
 
 }  // namespace
 
-Result<std::string> make_sandbox_directory(Descriptor& lock) {
+Result<std::string> make_sandbox_directory(agent::Descriptor& lock) {
   const char* const named = std::getenv("TMPDIR");
   const std::string given = named != nullptr && *named != 0 ? named : "/tmp";
   std::error_code error;

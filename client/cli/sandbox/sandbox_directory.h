@@ -8,12 +8,12 @@
 
 #include <string>
 
-#include "client/cli/base/descriptor.h"
+#include "client/agent/process/descriptor.h"
 
 namespace sluice::cli {
 
 /// Makes a directory in TMPDIR, and returns its absolute path. It also removes this user's abandoned ones.
-Result<std::string> make_sandbox_directory(Descriptor& lock);
+Result<std::string> make_sandbox_directory(agent::Descriptor& lock);
 void remove_sandbox_directory(const std::string& path);
 
 }  // namespace sluice::cli

@@ -2,7 +2,6 @@
 
 #include <fmt/core.h>
 
-#include <charconv>
 #include <nlohmann/json.hpp>
 
 #include "client/cli/services/policy.h"
@@ -17,12 +16,6 @@ std::vector<Flag> InstanceFlags::flags() {
           {"--meta", "KEY=VALUE", "a fact about the instance; the flag may be repeated", &meta},
           {"--endpoint", "NAME=PORT", "a further port, such as metrics=9100; the flag may be repeated", &endpoints},
           {"--weight", "N", "its share of the calls, compared with the other instances [1]", &weight}};
-}
-
-std::optional<int> port_number(std::string_view text) {
-  int port = 0;
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), port);
-  return read.ptr == text.data() + text.size() && port > 0 && port <= UINT16_MAX ? std::optional(port) : std::nullopt;
 }
 
 std::optional<RegisterOptions> InstanceFlags::options(const Session& session, const std::string& service) const {
@@ -50,22 +43,6 @@ std::optional<RegisterOptions> InstanceFlags::options(const Session& session, co
 
 Argument service_argument(Target into, bool required) {
   return {"NAME", required ? "the service" : "a service [all]", into, required, Completes::nothing, {}, "--service"};
-}
-
-int complain_of_service(const Session& session, std::string_view attempt, const Error& error) {
-  const std::string problem = fmt::format("{}: {}", attempt, visible(error.message));
-  switch (error.code) {
-    case ErrorCode::invalid_argument:
-    case ErrorCode::too_large: return session.complain(problem, "correct it; --help explains the words and flags");
-    case ErrorCode::not_found: return session.complain(problem, "`sluice service list` shows what there is");
-    case ErrorCode::limit_reached: return session.complain(problem, "`sluice service remove` makes room");
-    default: return session.complain(attempt, Error{error.code, visible(error.message), error.retriable, 0});
-  }
-}
-
-std::string address_text(const std::string& host, int port) {
-  return visible(host.find(':') == std::string::npos ? fmt::format("{}:{}", host, port)
-                                                     : fmt::format("[{}]:{}", host, port));
 }
 
 std::string split_text(const std::vector<RoutePart>& split) {

@@ -6,6 +6,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "client/cli/verbs.h"
+#include "protocol/platform/port_number.h"
 
 namespace sluice::cli {
 
@@ -19,13 +20,10 @@ struct InstanceFlags {
   /// If the flags are wrong, it reports the reason and returns nothing.
   std::optional<RegisterOptions> options(const Session& session, const std::string& service) const;
 };
-/// Reads a port from 1 to 65535.
-std::optional<int> port_number(std::string_view text);
+
+using agent::complain_of_service;
 
 Argument service_argument(Target into, bool required = true);
-/// Reports an error of a call for discovery. Returns kFailed.
-int complain_of_service(const Session& session, std::string_view attempt, const Error& error);
-std::string address_text(const std::string& host, int port);
 std::string split_text(const std::vector<RoutePart>& split);
 nlohmann::ordered_json split_json(const std::vector<RoutePart>& split);
 /// Adds `rollout` to the JSON of a service that has one under way. Returns `1.5.0 at 25 %`, or an empty text.

@@ -35,21 +35,6 @@ bool starts_deleting(const SettingInfo& setting, const SettingChange& change) {
          policy_has(change.value.value_or(setting.default_value), "delete");
 }
 
-std::string duration_text(std::int64_t ms) {
-  constexpr std::pair<std::int64_t, const char*> kUnits[] = {
-      {86'400'000, "day"}, {3'600'000, "hour"}, {60'000, "minute"}, {1'000, "second"}};
-  for (const auto& [unit, name] : kUnits)
-    if (ms >= unit && ms % unit == 0) return count_of(static_cast<std::uint64_t>(ms / unit), name);
-  return fmt::format("{} ms", ms);
-}
-
-std::string age_text(std::int64_t ms) {
-  constexpr std::pair<std::int64_t, char> kUnits[] = {{86'400'000, 'd'}, {3'600'000, 'h'}, {60'000, 'm'}, {1'000, 's'}};
-  for (const auto& [unit, letter] : kUnits)
-    if (ms >= unit) return fmt::format("{}{}", ms / unit, letter);
-  return "now";
-}
-
 std::string settings_table(const std::vector<const SettingInfo*>& settings, bool explained, bool colour) {
   std::vector<std::vector<std::string>> rows;
   for (const SettingInfo* setting : settings)

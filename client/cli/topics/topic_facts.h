@@ -7,6 +7,8 @@
 #include <string>
 #include <string_view>
 
+#include "protocol/base/plain_text.h"
+
 namespace sluice::cli {
 
 struct Retention {
@@ -29,11 +31,6 @@ std::string settings_table(const std::vector<const SettingInfo*>& settings, bool
 std::string retention_text(const TopicDescription& told);
 /// Explains the retention: which records the broker deletes.
 std::string retention_meaning(const TopicDescription& told);
-/// `7 days`, `90 seconds`
-std::string duration_text(std::int64_t ms);
-
-/// `now`, `9s`, `5m`, `3h` or `12d`, rounded down: for tables.
-std::string age_text(std::int64_t ms);
 
 /// `log` or `memory`
 const char* storage_of(const TopicInfo& topic);

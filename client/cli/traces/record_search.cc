@@ -10,8 +10,8 @@ namespace {
 
 constexpr std::size_t kMostSearchedBytes = 64U << 20;
 
-std::optional<TraceParent> context_of(const Record& record) {
-  return parse_traceparent(record.traceparent().value_or(""));
+std::optional<telemetry::TraceParent> context_of(const Record& record) {
+  return telemetry::parse_traceparent(record.traceparent().value_or(""));
 }
 
 StoredRecord deleted_record(const Lookup& lookup, const JobIdParts& id) {

@@ -16,7 +16,7 @@ struct StoredRecord {
   enum class State : std::uint8_t { stored, deleted, missing, uncommitted, aborted };
   State state = State::stored;
   std::int64_t time_ms = -1;
-  std::optional<TraceParent> context = {};
+  std::optional<telemetry::TraceParent> context = {};
   std::optional<Error> refusal = {};  ///< the user may describe the topic, but not read it
 };
 /// A queue's copy of a job gives the context of a deleted record. Errors: unknown_topic, unauthorized.

@@ -2,7 +2,7 @@
 
 #include <fmt/core.h>
 
-#include "client/cli/telemetry/otlp_reader.h"
+#include "client/telemetry/otlp_reader.h"
 #include "client/telemetry/topics.h"
 #include "protocol/platform/job_id.h"
 
@@ -20,7 +20,7 @@ std::string first_of(const Span& span, std::initializer_list<std::string_view> n
 }
 
 std::string id_in(std::string_view message, otlp::Field field, std::size_t digits) {
-  return whole_id(hex_of_id(otlp::bytes_in(message, field)), digits).value_or("");
+  return telemetry::whole_id(telemetry::hex_of_id(otlp::bytes_in(message, field)), digits).value_or("");
 }
 
 void read_events(std::string_view item, Span& span) {
@@ -42,9 +42,9 @@ void read_events(std::string_view item, Span& span) {
 Span span_of(const otlp::Origin& origin, std::string_view item) {
   using namespace otlp;
   Span span;
-  span.trace = id_in(item, span::kTrace, kTraceIdDigits);
-  span.id = id_in(item, span::kId, kSpanIdDigits);
-  span.parent = id_in(item, span::kParent, kSpanIdDigits);
+  span.trace = id_in(item, span::kTrace, telemetry::kTraceIdDigits);
+  span.id = id_in(item, span::kId, telemetry::kSpanIdDigits);
+  span.parent = id_in(item, span::kParent, telemetry::kSpanIdDigits);
   span.service = telemetry::service_label(origin.service.substr(0, kMostOriginBytes));
   span.version = origin.version.substr(0, kMostOriginBytes);
   span.instance = origin.instance.substr(0, kMostOriginBytes);
@@ -57,7 +57,8 @@ Span span_of(const otlp::Origin& origin, std::string_view item) {
   span.failed = number_in(status, span::kStatusCode) == span::kErrorStatus;
   if (span.failed) span.failure = bytes_in(status, span::kStatusMessage);
   for (const std::string_view link : all_in(item, span::kLinks)) {
-    TraceParent to{id_in(link, span::kTrace, kTraceIdDigits), id_in(link, span::kId, kSpanIdDigits)};
+    telemetry::TraceParent to{id_in(link, span::kTrace, telemetry::kTraceIdDigits),
+                              id_in(link, span::kId, telemetry::kSpanIdDigits)};
     if (span.links.size() == Span::kMostLinks)
       ++span.links_left_out;
     else if (!to.trace.empty())

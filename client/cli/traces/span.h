@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "client/cli/telemetry/trace_context.h"
+#include "client/telemetry/trace_context.h"
 
 namespace sluice::cli {
 
@@ -23,7 +23,7 @@ struct Span {
   std::int64_t start_ns = 0, end_ns = 0;
   bool failed = false;
   std::string failure;  ///< the message of its status, or else of its exception
-  std::vector<TraceParent> links;
+  std::vector<telemetry::TraceParent> links;
   std::size_t links_left_out = 0;
   std::map<std::string, std::string, std::less<>> messaging;  ///< the attributes `messaging.*`, as text
   std::string attributes_json, events_json, origin_json;

@@ -111,7 +111,7 @@ int run_trace(Session& session, const TraceOptions& given) {
   if ((given.id && given.record) || given.filters())
     return session.misused("an id, --record and the filters of the list exclude each other", "choose one");
   const auto record = split_job_id(given.record.value_or(""));
-  const auto trace = typed_trace_id(given.id.value_or(""));
+  const auto trace = telemetry::typed_trace_id(given.id.value_or(""));
   if (given.record && !record)
     return session.misused(fmt::format("--record takes TOPIC/PARTITION/OFFSET, not '{}'", visible(*given.record)),
                            "for example --record orders.paid/0/17");

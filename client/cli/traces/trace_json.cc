@@ -1,8 +1,8 @@
 // A trace, and the list of traces, as JSON. docs/reference/telemetry.md describes the forms.
 #include <fmt/core.h>
 
-#include "client/cli/telemetry/otlp_reader.h"
 #include "client/cli/traces/trace_view.h"
+#include "client/telemetry/otlp_reader.h"
 
 namespace sluice::cli {
 namespace {
@@ -26,7 +26,7 @@ std::string array_json(const Items& items, const Write& write, std::string_view 
   return json + "]";
 }
 
-std::string link_json(const TraceParent& link) {
+std::string link_json(const telemetry::TraceParent& link) {
   return fmt::format(R"({{"trace_id":"{}","span_id":{}}})", link.trace, known_json(link.span));
 }
 

@@ -6,8 +6,8 @@
 #include <charconv>
 #include <map>
 
-#include "client/cli/telemetry/otlp_reader.h"
 #include "client/cli/traces/trace_search.h"
+#include "client/telemetry/otlp_reader.h"
 #include "client/telemetry/topics.h"
 
 namespace sluice::cli {
@@ -111,7 +111,7 @@ Result<TraceList> list_traces(const Lookup& lookup, const TraceFilter& filter, P
   std::uint64_t unreadable = 0;
   const auto take = [&](const Record& record) {
     const std::string_view trace = record.key.value_or("");
-    if (trace.size() != kTraceIdDigits)
+    if (trace.size() != telemetry::kTraceIdDigits)
       ++unreadable;
     else if (!record.value.value_or("").empty() && newest.wants(record.timestamp_ms) && passes(filter, record))
       newest.add(std::string(trace), record.timestamp_ms);

@@ -20,7 +20,9 @@ class SpanCollector {
 
   void take(const Record& record) {
     if (const auto from = record.header(telemetry::kLinkedFromHeader)) {
-      if (const auto id = whole_id(*from, kTraceIdDigits); id && *id != trace_ && record.key == trace_) add_link(*id);
+      if (const auto id = telemetry::whole_id(*from, telemetry::kTraceIdDigits);
+          id && *id != trace_ && record.key == trace_)
+        add_link(*id);
       return;
     }
     const auto add_own = [&](Span span, std::size_t size_bytes) {

@@ -83,7 +83,7 @@ class RecordInquiry {
     };
     const auto stored = look_at_record(lookup_, id);
     if (!stored) return told.fates.push_back(failure_in_topic(id.topic, stored.error()));
-    const std::optional<TraceParent>& context = stored->context;
+    const std::optional<telemetry::TraceParent>& context = stored->context;
     const bool is_another = told.row && context && context->trace != story_.rows[*told.row].span.trace;
     if (stored->state == State::missing || is_another)
       return say("not_found", "it lacks this record; the topic was made anew, or the span is about another cluster");

@@ -90,7 +90,7 @@ class Waterfall {
     }
     if (span.end_ns < span.start_ns) all.emplace_back("ends before it starts");
     std::size_t links = 0;
-    for (const TraceParent& link : span.links)
+    for (const telemetry::TraceParent& link : span.links)
       if (span.trace == story_.trace && link.trace != span.trace && ++links <= kMostNamedLinks)
         all.push_back("links to " + link.trace);
     if (links > kMostNamedLinks) all.push_back(count_of(links - kMostNamedLinks, "more link"));

@@ -83,7 +83,7 @@ class SpanTree {
   void attach_linked_traces() {
     SpanPlaces named;
     for (const TraceRow& row : rows_)
-      for (const TraceParent& link : row.span.links)
+      for (const telemetry::TraceParent& link : row.span.links)
         if (row.span.trace != trace_ && link.trace == trace_ && places_.contains(link.trace + link.span))
           named.emplace(row.span.trace, places_.at(link.trace + link.span));
     for (std::size_t at = 0; at < rows_.size(); ++at)
@@ -115,7 +115,7 @@ void find_producers(std::vector<TraceRow>& rows) {
     // A program without spans may have passed the parent's context on to another topic.
     const std::size_t parent = place_in(producers, row.span.trace + row.span.parent);
     if (parent != kNoSpan && (row.record.empty() || rows[parent].record.empty())) add(row.span.trace + row.span.parent);
-    for (const TraceParent& link : row.span.links) add(link.trace + link.span);
+    for (const telemetry::TraceParent& link : row.span.links) add(link.trace + link.span);
     if (!row.producers.empty())
       row.waited_ns = std::max<std::int64_t>(0, row.span.start_ns - rows[row.producers.front()].span.end_ns);
   }

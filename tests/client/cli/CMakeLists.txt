@@ -1,1 +1,1 @@
-sluice_test(cli_test DEPENDS sluice_cli nlohmann_json::nlohmann_json)
+sluice_test(cli_test FILES . ../agent COVERS client/agent DEPENDS sluice_cli nlohmann_json::nlohmann_json)

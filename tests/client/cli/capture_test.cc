@@ -4,13 +4,15 @@
 
 #include <nlohmann/json.hpp>
 
-#include "client/cli/capture/log_buffer.h"
-#include "client/cli/capture/text_marks.h"
+#include "client/agent/capture/log_buffer.h"
+#include "client/agent/capture/text_marks.h"
 #include "client/cli/logs/line_order.h"
 #include "client/telemetry/severity.h"
 
 namespace sluice::cli {
 namespace {
+
+using namespace agent;
 
 using Entries = std::vector<std::string>;
 

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "client/agent/setting_variables.h"
 #include "protocol/base/shell_word.h"
 
 namespace sluice::cli {
@@ -61,9 +62,9 @@ TEST(ConfigText, ConsulsExportHasKeysFlagsAndBase64) {
 }
 
 TEST(ConfigText, VariablesFollowSpringsRule) {
-  EXPECT_EQ(variable_name("db.max-pool"), "DB_MAXPOOL");
-  EXPECT_EQ(variable_name("hosts[0].name"), "HOSTS_0_NAME");
-  for (const char* name : {"1a", "a b", "$(x)", "-"}) EXPECT_FALSE(variable_name(name)) << name;
+  EXPECT_EQ(agent::variable_name("db.max-pool"), "DB_MAXPOOL");
+  EXPECT_EQ(agent::variable_name("hosts[0].name"), "HOSTS_0_NAME");
+  for (const char* name : {"1a", "a b", "$(x)", "-"}) EXPECT_FALSE(agent::variable_name(name)) << name;
   EXPECT_EQ(shell_word("db-2:5432"), "db-2:5432");
   EXPECT_EQ(shell_word("~/$a 'b'"), R"('~/$a '\''b'\''')");
 }

@@ -11,7 +11,7 @@ namespace sluice::cli {
 namespace {
 
 std::string test_trace_id(const nlohmann::json& given) {
-  return whole_id(given.value("trace", "1"), kTraceIdDigits).value_or("");
+  return telemetry::whole_id(given.value("trace", "1"), telemetry::kTraceIdDigits).value_or("");
 }
 
 Span test_span(const nlohmann::json& given) {
@@ -50,9 +50,9 @@ TEST(TraceIds, AreReadAsPeoplePasteThem) {
   const std::string id = "00a56e16726ca9d8b346b385c287dd0c";
   for (const std::string& typed : {id.substr(2), "0x" + id, " " + id + "\r\n", "00-" + id + "-00f067aa0ba902b7-01",
                                    std::string("00A56E16-726C-A9D8-B346-B385C287DD0C")})
-    EXPECT_EQ(typed_trace_id(typed), id) << typed;
+    EXPECT_EQ(telemetry::typed_trace_id(typed), id) << typed;
   for (const std::string& typed : {std::string(), std::string("000"), id + "0", std::string("shop")})
-    EXPECT_FALSE(typed_trace_id(typed)) << typed;
+    EXPECT_FALSE(telemetry::typed_trace_id(typed)) << typed;
 }
 
 class GroupFates : public testing::Test {

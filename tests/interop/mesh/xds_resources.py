@@ -94,7 +94,7 @@ class QuickResources(GrpcTest):
         return peer
 
     def test_each_number_is_the_published_one(self):
-        header = HERE.parents[2] / "client/cli/mesh/xds/fields.h"
+        header = HERE.parents[2] / "client/agent/xds/fields.h"
         self.assertEqual(self.count("fields", header), len(re.findall(r"=\s+\d", header.read_text())))
 
     def test_the_group_of_a_shared_directory_can_use_the_socket(self):

@@ -1,0 +1,18 @@
+#include "client/agent/notes.h"
+
+#include <fmt/core.h>
+
+namespace sluice::agent {
+
+int complain_of_service(const Notes& notes, std::string_view attempt, const Error& error) {
+  const std::string problem = fmt::format("{}: {}", attempt, visible(error.message));
+  switch (error.code) {
+    case ErrorCode::invalid_argument:
+    case ErrorCode::too_large: return notes.complain(problem, "correct it; --help explains the words and flags");
+    case ErrorCode::not_found: return notes.complain(problem, "`sluice service list` shows what there is");
+    case ErrorCode::limit_reached: return notes.complain(problem, "`sluice service remove` makes room");
+    default: return notes.complain(attempt, Error{error.code, visible(error.message), error.retriable, 0});
+  }
+}
+
+}  // namespace sluice::agent

@@ -1,0 +1,111 @@
+#include "client/agent/process/kept_program.h"
+
+#include <fmt/core.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <csignal>
+#include <cstdlib>
+#include <cstring>
+
+#include "client/agent/process/descriptor.h"
+#include "client/agent/process/keeper.h"
+
+namespace sluice::agent {
+namespace {
+
+constexpr int kCannotRun = 126, kNoSuchProgram = 127;
+
+std::vector<char*> pointers_to(std::vector<std::string>& words) {
+  std::vector<char*> pointers;
+  pointers.reserve(words.size() + 1);
+  for (std::string& word : words) pointers.push_back(word.data());
+  pointers.push_back(nullptr);
+  return pointers;
+}
+
+}  // namespace
+
+Error cannot_run(int reason) {
+  return {ErrorCode::io_error, std::strerror(reason), false, reason == ENOENT ? kNoSuchProgram : kCannotRun};
+}
+
+std::string ending_text(int status) {
+  if (!WIFSIGNALED(status)) return fmt::format("exit status {}", WEXITSTATUS(status));
+  const char* const name = sigabbrev_np(WTERMSIG(status));
+  return name != nullptr ? fmt::format("killed by SIG{}", name) : fmt::format("killed by signal {}", WTERMSIG(status));
+}
+
+std::vector<std::string> program_environment(const std::map<std::string, std::string>& variables,
+                                             const std::map<std::string, std::string>& replacing) {
+  std::vector<std::string> environment;
+  for (char** one = environ; *one != nullptr; ++one) environment.emplace_back(*one);
+  for (const auto& [name, value] : variables)
+    if (std::getenv(name.c_str()) == nullptr) environment.emplace_back(name).append("=").append(value);
+  for (const auto& [name, value] : replacing) {
+    const std::string prefix = name + "=";
+    std::erase_if(environment, [&](const std::string& variable) { return variable.starts_with(prefix); });
+    environment.push_back(prefix + value);
+  }
+  return environment;
+}
+
+rlimit raise_open_files() {
+  rlimit before{};
+  getrlimit(RLIMIT_NOFILE, &before);
+  const rlimit raised{before.rlim_max, before.rlim_max};
+  setrlimit(RLIMIT_NOFILE, &raised);
+  return before;
+}
+
+void enter_own_session(const rlimit& open_files) {
+  setsid();
+  setrlimit(RLIMIT_NOFILE, &open_files);
+  // Ignoring drops a signal that has come for our process group before setsid().
+  for (const int number : {SIGINT, SIGTERM}) {
+    std::signal(number, SIG_IGN);
+    std::signal(number, SIG_DFL);
+  }
+  sigset_t none;
+  sigemptyset(&none);
+  sigprocmask(SIG_SETMASK, &none, nullptr);
+}
+
+Result<KeptProgram> start_kept_program(std::vector<std::string> command, std::vector<std::string> environment,
+                                       std::chrono::milliseconds kill_after, ProgramLease* lease,
+                                       const std::function<void()>& prepare) {
+  const std::vector<char*> words = pointers_to(command), pairs = pointers_to(environment);
+  std::signal(SIGCHLD, SIG_DFL);
+  Pipe failure;  // it has a reason if exec fails, and is closed otherwise
+  Pipe status;
+  if (!failure.open() || !status.open(O_NONBLOCK)) return cannot_run(errno);
+  const pid_t owner = getpid(), keeper = fork();
+  if (keeper < 0) return cannot_run(errno);
+  if (keeper == 0) {
+    become_keeper();
+    const pid_t parent = getpid(), program = fork();
+    if (program > 0) {
+      keep_program(owner, program, status.write_end.fd(), kill_after, lease);
+      _exit(0);
+    }
+    if (program == 0) {
+      prctl(PR_SET_PDEATHSIG, SIGKILL);
+      std::signal(SIGPIPE, SIG_DFL);
+      prepare();
+      if (getppid() == parent) execvpe(words[0], words.data(), pairs.data());
+    }
+    const int reason = errno;
+    (void)!write(failure.write_end.fd(), &reason, sizeof reason);
+    _exit(kCannotRun);
+  }
+  failure.write_end.reset();
+  int reason = 0;
+  (void)!read(failure.read_end.fd(), &reason, sizeof reason);
+  if (reason == 0) return KeptProgram{keeper, status.read_end.release()};
+  waitpid(keeper, nullptr, 0);
+  return cannot_run(reason);
+}
+
+}  // namespace sluice::agent
