@@ -10,10 +10,10 @@
 #include <filesystem>
 #include <fstream>
 
-#include "client/cli/base/completion.h"
 #include "client/cli/base/help.h"
 #include "client/cli/base/manual.h"
 #include "client/cli/base/parse.h"
+#include "client/cli/completion/completion.h"
 #include "client/cli/verbs.h"
 
 namespace {

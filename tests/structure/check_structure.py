@@ -46,6 +46,9 @@ PARTS = {
     "client/agent": [["process"], ["capture", "xds"], ["mesh"], ["supervisor"]],
     "broker/service": [["cluster", "requests"], ["balance", "records", "tables"], ["access", "locks", "nodes", "registry", "topics"],
                        ["groups", "subscriptions"], ["spool", "transactions"], ["work"], ["jobs"], ["queues"], ["shard_services"], ["search"], ["console"]],
+    "client/cli": [["base"], ["verbs"], ["bench", "config", "groups", "key_value", "locks", "owners", "records", "telemetry"],
+                   ["objects", "queues", "services", "traces"], ["auth", "images", "logs", "mesh", "rollout", "run", "topics"],
+                   ["gateway"], ["backup", "cluster"], ["apply"], ["sandbox"], ["completion"], ["table", "main"]],
     "client/gateway": [["definitions", "exports"], ["base"], ["alerts", "logins"], ["metering"], ["visits"], ["targets", "streams"], ["webhooks"],
                        ["routing", "presence"], ["otlp", "registry"], ["gateway"], ["program"]],
 }

@@ -3,7 +3,6 @@
 
 #include "client/cli/apply/kinds.h"
 #include "client/cli/apply/own_broker.h"
-#include "client/cli/config/config.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {

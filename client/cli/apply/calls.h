@@ -7,7 +7,7 @@
 #include <functional>
 #include <map>
 
-#include "client/cli/apply/owners.h"
+#include "client/cli/owners/owners.h"
 
 namespace sluice::cli::applying {
 

@@ -52,7 +52,6 @@ void add_marks_of_pasting(const std::string& file, std::string_view text, Findin
 }  // namespace
 
 std::string Place::text() const { return line == 0 ? file : fmt::format("{}:{}", file, line); }
-std::string id_of(std::string_view kind, std::string_view name) { return std::string(kind).append("/").append(name); }
 
 void Findings::add(Place place, std::string text) {
   if (++mistake_count <= kMostMistakes) mistakes.push_back({std::move(place), std::move(text)});

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "client/cli/config/config_tree.h"
+#include "client/cli/owners/owners.h"
 
 namespace sluice::cli::applying {
 
@@ -70,8 +71,6 @@ struct Entry {
   bool defines(std::string_view kind, std::string_view name) const;
 };
 
-/// KIND/NAME
-std::string id_of(std::string_view kind, std::string_view name);
 /// Reads YAML or JSON in UTF-8. Returns the documents that are not empty.
 std::vector<Entry> read_documents(const std::string& file, const std::string& text, ConfigTree& tree,
                                   Findings& findings);

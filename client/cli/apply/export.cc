@@ -4,6 +4,7 @@
 #include "broker/core/topics/telemetry_share.h"
 #include "client/cli/apply/kinds.h"
 #include "client/cli/auth/auth.h"
+#include "client/cli/base/own_rights.h"
 #include "client/cli/gateway/gateway_set.h"
 #include "client/cli/verbs.h"
 #include "client/gateway/definitions/names.h"

@@ -10,7 +10,7 @@
 #include <sstream>
 #include <thread>
 
-#include "client/cli/apply/owners.h"
+#include "client/cli/owners/owners.h"
 
 namespace sluice::cli::applying {
 namespace {

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "client/cli/apply/kinds.h"
-#include "client/cli/topics/topic_facts.h"
+#include "client/cli/base/topic_facts.h"
 
 namespace sluice::cli::applying {
 namespace {
@@ -135,15 +135,6 @@ bool Plan::allows(const Change& change) const {
 }
 
 bool Plan::changes_broker() const { return std::ranges::any_of(changes, &Change::changes_broker); }
-
-Result<Owners> read_owners(const Admin& admin) {
-  // Each plan and export begins here. The old rows of a node that is cut off must not pass for "no changes".
-  if (const auto current = admin.catch_up().get(); !current && current.error().code != ErrorCode::unsupported)
-    return current.error();
-  const auto keys = admin.read_config({kApplyKeys}).get();
-  if (!keys) return keys.error();
-  return Owners(*keys);
-}
 
 Result<Plan> make_plan(const Client& client, const ApplyFiles& files, const ApplyOptions& options) {
   const Admin admin = client.admin();

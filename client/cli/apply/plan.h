@@ -107,7 +107,6 @@ class Plan {
   Names allowed_, deleted_;
 };
 
-Result<Owners> read_owners(const Admin& admin);
 Result<Plan> make_plan(const Client& client, const ApplyFiles& files, const ApplyOptions& options);
 
 }  // namespace sluice::cli::applying

@@ -5,8 +5,8 @@
 #include <nlohmann/json.hpp>
 
 #include "client/cli/apply/kinds.h"
+#include "client/cli/base/values.h"
 #include "client/cli/cluster/changes.h"
-#include "client/cli/config/config.h"
 #include "protocol/base/shell_word.h"
 #include "protocol/native/connection_line.h"
 #include "protocol/platform/bucket_names.h"

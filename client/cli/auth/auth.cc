@@ -3,8 +3,6 @@
 
 #include <fmt/core.h>
 
-#include "client/cli/config/config.h"
-
 namespace sluice::cli {
 
 std::vector<Flag> RightsFlags::flags() {

@@ -8,7 +8,7 @@
 
 #include "client/cli/auth/auth.h"
 #include "client/cli/base/output.h"
-#include "client/cli/config/config.h"
+#include "client/cli/base/values.h"
 #include "protocol/base/words.h"
 
 namespace sluice::cli {

@@ -4,10 +4,10 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
-#include "client/cli/apply/hand_changes.h"
 #include "client/cli/auth/auth.h"
 #include "client/cli/base/output.h"
-#include "client/cli/config/config.h"
+#include "client/cli/base/values.h"
+#include "client/cli/owners/hand_changes.h"
 #include "protocol/base/utf8.h"
 
 namespace sluice::cli {

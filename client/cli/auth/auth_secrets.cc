@@ -17,7 +17,7 @@
 #include "client/cli/base/errors.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/base/output.h"
-#include "client/cli/config/config.h"
+#include "client/cli/base/values.h"
 #include "client/cli/services/service.h"
 #include "protocol/base/utf8.h"
 #include "protocol/native/connection_line.h"

@@ -7,7 +7,7 @@
 #include "client/cli/auth/auth.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/base/output.h"
-#include "client/cli/config/config.h"
+#include "client/cli/base/values.h"
 
 namespace sluice::cli {
 namespace {

@@ -13,8 +13,8 @@
 #include "broker/core/access/issuer_rows.h"
 #include "broker/core/access/rows.h"
 #include "client/cli/base/output.h"
-#include "client/cli/rollout/shares.h"
 #include "client/cli/services/policy.h"
+#include "client/cli/services/shares.h"
 #include "protocol/base/base64.h"
 #include "protocol/base/crc32c.h"
 

@@ -6,7 +6,7 @@
 #include <span>
 
 #include "client/cli/base/contexts.h"
-#include "client/cli/services/service.h"
+#include "client/cli/base/terminal.h"
 #include "protocol/native/connection_line.h"
 
 namespace sluice::cli {

@@ -7,8 +7,8 @@
 
 #include "broker/core/topics/topic_defaults.h"
 #include "client/cli/base/output.h"
-#include "client/cli/topics/set_flag.h"
-#include "client/cli/topics/topic_facts.h"
+#include "client/cli/base/set_flag.h"
+#include "client/cli/base/topic_facts.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {

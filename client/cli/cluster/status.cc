@@ -8,10 +8,10 @@
 #include <nlohmann/json.hpp>
 
 #include "client/cli/base/problem_report.h"
+#include "client/cli/base/topic_facts.h"
 #include "client/cli/cluster/cluster_text.h"
 #include "client/cli/gateway/registered_sets.h"
 #include "client/cli/mesh/mesh_status.h"
-#include "client/cli/topics/topic_facts.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {

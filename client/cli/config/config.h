@@ -3,8 +3,6 @@
 
 #include <sluice/config.h>
 
-#include <nlohmann/json_fwd.hpp>
-
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {
@@ -17,18 +15,6 @@ struct ConfigScope {
   /// The beginning of the layer's keys. If the flags are wrong, it reports the reason and returns nothing.
   std::optional<std::string> layer(const Session& session) const;
 };
-Flag comment_flag(std::string& into);
-
-/// Reports an error of a call for configuration. Returns kFailed.
-int complain_of_config(const Session& session, std::string_view attempt, const Error& error);
-
-/// A value on one line, for people. A long one is cut.
-std::string value_text(std::string_view value);
-/// A terminal gets no control characters except line feeds and tabs.
-std::string for_output(const Session& session, std::string_view bytes);
-/// Sets the member `name`, or `name_base64` if the bytes are not UTF-8. No value is null.
-void put_bytes(nlohmann::ordered_json& into, const std::string& name, const std::optional<std::string>& bytes);
-std::string config_json(const nlohmann::ordered_json& json, int indent = 2);
 
 Command config_get_verb(Session& session);
 Command config_explain_verb(Session& session);

@@ -11,6 +11,7 @@
 #include "client/agent/setting_variables.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/base/output.h"
+#include "client/cli/base/values.h"
 #include "client/cli/config/config.h"
 #include "client/cli/config/config_text.h"
 #include "protocol/base/shell_word.h"

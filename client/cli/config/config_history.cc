@@ -10,6 +10,7 @@
 #include "client/cli/base/feed.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/base/output.h"
+#include "client/cli/base/values.h"
 #include "client/cli/config/config.h"
 #include "protocol/platform/setting_name.h"
 

@@ -10,6 +10,7 @@
 #include <set>
 
 #include "client/cli/base/output.h"
+#include "client/cli/base/values.h"
 #include "client/cli/base/whole_file.h"
 #include "client/cli/config/config.h"
 #include "client/cli/config/config_documents.h"

@@ -5,7 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "client/cli/base/moment.h"
-#include "client/cli/config/config.h"
+#include "client/cli/base/values.h"
 
 namespace sluice::cli {
 

@@ -2,7 +2,6 @@
 
 #include <fmt/core.h>
 
-#include "broker/core/access/rows.h"
 #include "protocol/base/shell_word.h"
 #include "protocol/base/words.h"
 
@@ -90,12 +89,6 @@ std::optional<std::string> ClaimedPlaces::rival_of(const std::string& name, cons
     if (const Claim& other = at->second; other.route != name && (!other.place || gateway::collide(place, *other.place)))
       return other.route;
   return std::nullopt;
-}
-
-bool may_read_everything(const Admin& admin, std::chrono::milliseconds timeout) {
-  const auto status = admin.auth_status(false, timeout).get();
-  return status &&
-         (status->administrator || status->principal == broker::kOwner || status->principal == broker::kAnonymous);
 }
 
 }  // namespace sluice::cli

@@ -60,7 +60,4 @@ class ClaimedPlaces {
   std::multimap<std::string, Claim> claims_;  ///< by host and path
 };
 
-/// Whether no read is denied to this client. The broker records denials, so a mere hint must not cause one.
-bool may_read_everything(const Admin& admin, std::chrono::milliseconds timeout);
-
 }  // namespace sluice::cli

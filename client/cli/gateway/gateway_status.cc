@@ -9,12 +9,12 @@
 #include "client/cli/base/figures.h"
 #include "client/cli/base/output.h"
 #include "client/cli/base/problem_report.h"
-#include "client/cli/config/config.h"
+#include "client/cli/base/topic_facts.h"
+#include "client/cli/base/values.h"
 #include "client/cli/gateway/gateway.h"
 #include "client/cli/gateway/registered_sets.h"
 #include "client/cli/gateway/set_survey.h"
 #include "client/cli/gateway/webhook_show.h"
-#include "client/cli/topics/topic_facts.h"
 
 namespace sluice::cli {
 namespace {

@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 #include <sluice/discovery.h>
 
+#include "client/cli/base/own_rights.h"
 #include "client/cli/gateway/set_survey.h"
 
 namespace sluice::cli {

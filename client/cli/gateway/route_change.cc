@@ -3,7 +3,8 @@
 
 #include "client/cli/auth/auth.h"
 #include "client/cli/base/errors.h"
-#include "client/cli/config/config.h"
+#include "client/cli/base/shared_flags.h"
+#include "client/cli/base/values.h"
 #include "client/cli/gateway/gateway.h"
 #include "client/cli/gateway/route_doubts.h"
 #include "client/cli/gateway/route_flags.h"

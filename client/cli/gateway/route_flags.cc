@@ -5,8 +5,8 @@
 #include "client/cli/auth/auth.h"
 #include "client/cli/base/errors.h"
 #include "client/cli/base/moment.h"
-#include "client/cli/topics/set_flag.h"
-#include "client/cli/topics/topic_facts.h"
+#include "client/cli/base/set_flag.h"
+#include "client/cli/base/topic_facts.h"
 #include "protocol/platform/setting_units.h"
 
 namespace sluice::cli {

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "client/cli/base/own_rights.h"
+
 namespace sluice::cli {
 namespace {
 

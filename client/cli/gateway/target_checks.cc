@@ -4,7 +4,8 @@
 #include <sluice/discovery.h>
 
 #include "client/cli/auth/auth.h"
-#include "client/cli/topics/topic_facts.h"
+#include "client/cli/base/own_rights.h"
+#include "client/cli/base/topic_facts.h"
 #include "client/gateway/definitions/grpc_only.h"
 #include "protocol/base/shell_word.h"
 #include "protocol/base/words.h"

@@ -6,7 +6,7 @@
 #include "client/cli/base/figures.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/base/output.h"
-#include "client/cli/config/config.h"
+#include "client/cli/base/values.h"
 #include "client/cli/gateway/gateway.h"
 #include "client/cli/gateway/set_problems.h"
 #include "client/cli/queues/queue.h"

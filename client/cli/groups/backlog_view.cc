@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "client/cli/base/terminal.h"
-#include "client/cli/topics/topic_facts.h"
+#include "client/cli/base/topic_facts.h"
 #include "protocol/base/shell_word.h"
 
 namespace sluice::cli {

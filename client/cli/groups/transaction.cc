@@ -8,7 +8,7 @@
 #include "broker/core/console/phrases.h"
 #include "client/cli/base/figures.h"
 #include "client/cli/base/output.h"
-#include "client/cli/topics/topic_facts.h"
+#include "client/cli/base/topic_facts.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {

@@ -5,7 +5,7 @@
 #include <thread>
 
 #include "client/cli/base/moment.h"
-#include "client/cli/config/config.h"
+#include "client/cli/base/values.h"
 #include "client/cli/images/images.h"
 #include "client/cli/objects/collection.h"
 #include "client/images/collector.h"

@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "client/cli/base/moment.h"
-#include "client/cli/config/config.h"
+#include "client/cli/base/values.h"
 #include "client/cli/images/removal_report.h"
 
 namespace sluice::cli {

@@ -8,7 +8,7 @@
 #include "client/cli/base/figures.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/base/output.h"
-#include "client/cli/config/config.h"
+#include "client/cli/base/values.h"
 #include "client/cli/images/images.h"
 #include "protocol/platform/object_row.h"
 

@@ -7,7 +7,7 @@
 
 #include "client/cli/base/moment.h"
 #include "client/cli/base/output.h"
-#include "client/cli/config/config.h"
+#include "client/cli/base/values.h"
 #include "client/cli/key_value/key_value.h"
 #include "protocol/base/shell_word.h"
 

@@ -4,8 +4,8 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "client/cli/base/values.h"
 #include "client/cli/base/whole_file.h"
-#include "client/cli/config/config.h"
 #include "client/cli/key_value/key_value.h"
 #include "protocol/base/shell_word.h"
 

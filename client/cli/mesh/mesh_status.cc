@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "client/cli/base/output.h"
-#include "client/cli/config/config.h"
+#include "client/cli/base/values.h"
 #include "client/cli/mesh/mesh_ca.h"
 #include "client/cli/services/policy.h"
 #include "client/cli/services/service.h"

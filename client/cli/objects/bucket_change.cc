@@ -1,9 +1,9 @@
 // `sluice bucket create`, `set` and `delete`.
 #include <fmt/core.h>
 
-#include "client/cli/apply/hand_changes.h"
 #include "client/cli/objects/bucket_facts.h"
 #include "client/cli/objects/objects.h"
+#include "client/cli/owners/hand_changes.h"
 
 namespace sluice::cli {
 namespace {

@@ -6,7 +6,7 @@
 #include <set>
 
 #include "client/cli/base/errors.h"
-#include "client/cli/topics/set_flag.h"
+#include "client/cli/base/set_flag.h"
 #include "protocol/base/words.h"
 #include "protocol/platform/setting_units.h"
 

@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "client/cli/base/output.h"
-#include "client/cli/config/config.h"
+#include "client/cli/base/values.h"
 #include "client/cli/objects/bucket_facts.h"
 #include "client/cli/objects/objects.h"
 #include "protocol/platform/object_row.h"

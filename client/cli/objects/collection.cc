@@ -5,7 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <thread>
 
-#include "client/cli/config/config.h"
+#include "client/cli/base/values.h"
 
 namespace sluice::cli {
 namespace {

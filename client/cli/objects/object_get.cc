@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "client/cli/config/config.h"
+#include "client/cli/base/values.h"
 #include "client/cli/objects/bucket_facts.h"
 #include "client/cli/objects/download_file.h"
 #include "client/cli/objects/objects.h"

@@ -6,7 +6,7 @@
 
 #include "client/cli/base/moment.h"
 #include "client/cli/base/output.h"
-#include "client/cli/config/config.h"
+#include "client/cli/base/values.h"
 #include "client/cli/objects/objects.h"
 
 namespace sluice::cli {

@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <thread>
 
-#include "client/cli/config/config.h"
+#include "client/cli/base/values.h"
 #include "client/cli/objects/objects.h"
 #include "client/cli/objects/transfer.h"
 #include "client/cli/records/input_file.h"

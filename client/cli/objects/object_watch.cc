@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "client/cli/base/moment.h"
-#include "client/cli/config/config.h"
+#include "client/cli/base/values.h"
 #include "client/cli/key_value/key_value.h"
 #include "client/cli/objects/objects.h"
 #include "protocol/platform/bucket_names.h"

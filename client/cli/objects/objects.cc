@@ -5,8 +5,8 @@
 #include <nlohmann/json.hpp>
 
 #include "client/cli/base/moment.h"
+#include "client/cli/base/topic_facts.h"
 #include "client/cli/objects/bucket_facts.h"
-#include "client/cli/topics/topic_facts.h"
 #include "protocol/base/utf8.h"
 
 namespace sluice::cli {

@@ -9,7 +9,7 @@
 #include <cstring>
 
 #include "client/cli/base/status_line.h"
-#include "client/cli/topics/topic_facts.h"
+#include "client/cli/base/topic_facts.h"
 
 namespace sluice::cli {
 namespace {

@@ -11,9 +11,9 @@
 
 #include "client/agent/process/error_stream.h"
 #include "client/cli/base/moment.h"
+#include "client/cli/base/topic_facts.h"
 #include "client/cli/queues/job_runs.h"
 #include "client/cli/queues/queue.h"
-#include "client/cli/topics/topic_facts.h"
 #include "client/cli/verbs.h"
 #include "protocol/base/topic_pattern.h"
 #include "protocol/platform/reserved_topics.h"

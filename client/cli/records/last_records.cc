@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "client/cli/topics/topic_facts.h"
+#include "client/cli/base/topic_facts.h"
 
 namespace sluice::cli {
 namespace {

@@ -13,6 +13,7 @@
 #include "client/cli/base/headers.h"
 #include "client/cli/base/line_reader.h"
 #include "client/cli/base/moment.h"
+#include "client/cli/base/topic_facts.h"
 #include "client/cli/base/whole_file.h"
 #include "client/cli/records/due_header.h"
 #include "client/cli/records/input_file.h"
@@ -20,7 +21,6 @@
 #include "client/cli/records/produce_transaction.h"
 #include "client/cli/records/record_format.h"
 #include "client/cli/records/record_json.h"
-#include "client/cli/topics/topic_facts.h"
 #include "client/telemetry/trace_context.h"
 #include "protocol/base/saved_text.h"
 

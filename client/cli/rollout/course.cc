@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "client/cli/base/terminal.h"
-#include "client/cli/rollout/shares.h"
+#include "client/cli/services/shares.h"
 
 namespace sluice::cli::rollout {
 namespace {

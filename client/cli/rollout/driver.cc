@@ -10,9 +10,9 @@
 #include "client/cli/rollout/health.h"
 #include "client/cli/rollout/hook.h"
 #include "client/cli/rollout/report.h"
-#include "client/cli/rollout/shares.h"
 #include "client/cli/rollout/split_row.h"
 #include "client/cli/services/service.h"
+#include "client/cli/services/shares.h"
 #include "client/telemetry/topics.h"
 
 namespace sluice::cli::rollout {

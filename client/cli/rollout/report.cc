@@ -4,10 +4,10 @@
 
 #include <nlohmann/json.hpp>
 
-#include "client/cli/config/config.h"
+#include "client/cli/base/values.h"
 #include "client/cli/rollout/call_counter.h"
-#include "client/cli/rollout/shares.h"
 #include "client/cli/rollout/split_row.h"
+#include "client/cli/services/shares.h"
 
 namespace sluice::cli::rollout {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "client/cli/base/errors.h"
 #include "client/cli/base/moment.h"
-#include "client/cli/config/config.h"
+#include "client/cli/base/shared_flags.h"
 #include "client/cli/rollout/driver.h"
 #include "client/cli/services/service.h"
 #include "protocol/platform/label.h"

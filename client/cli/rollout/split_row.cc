@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "client/cli/rollout/shares.h"
+#include "client/cli/services/shares.h"
 #include "protocol/base/words.h"
 #include "protocol/platform/route_choice.h"
 

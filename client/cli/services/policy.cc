@@ -4,9 +4,10 @@
 
 #include <nlohmann/json.hpp>
 
-#include "client/cli/apply/hand_changes.h"
 #include "client/cli/base/moment.h"
-#include "client/cli/config/config.h"
+#include "client/cli/base/shared_flags.h"
+#include "client/cli/base/values.h"
+#include "client/cli/owners/hand_changes.h"
 #include "client/cli/services/service.h"
 #include "protocol/base/words.h"
 

@@ -5,9 +5,10 @@
 #include <chrono>
 #include <nlohmann/json.hpp>
 
-#include "client/cli/config/config.h"
-#include "client/cli/rollout/shares.h"
+#include "client/cli/base/shared_flags.h"
+#include "client/cli/base/values.h"
 #include "client/cli/services/service.h"
+#include "client/cli/services/shares.h"
 #include "protocol/base/words.h"
 #include "protocol/platform/route_choice.h"
 

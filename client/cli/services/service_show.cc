@@ -10,7 +10,7 @@
 #include "broker/core/request_figures.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/base/output.h"
-#include "client/cli/config/config.h"
+#include "client/cli/base/values.h"
 #include "client/cli/services/policy.h"
 #include "client/cli/services/service.h"
 #include "client/cli/services/subjects.h"

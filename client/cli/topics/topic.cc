@@ -8,10 +8,10 @@
 
 #include "client/cli/base/output.h"
 #include "client/cli/base/ranges.h"
+#include "client/cli/base/set_flag.h"
+#include "client/cli/base/topic_facts.h"
 #include "client/cli/objects/bucket_facts.h"
 #include "client/cli/queues/topic_queues.h"
-#include "client/cli/topics/set_flag.h"
-#include "client/cli/topics/topic_facts.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {

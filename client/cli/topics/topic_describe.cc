@@ -8,9 +8,9 @@
 
 #include "client/cli/base/help.h"
 #include "client/cli/base/output.h"
+#include "client/cli/base/topic_facts.h"
 #include "client/cli/queues/queue.h"
 #include "client/cli/queues/topic_queues.h"
-#include "client/cli/topics/topic_facts.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {

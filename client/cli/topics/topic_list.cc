@@ -7,7 +7,7 @@
 
 #include "client/cli/base/moment.h"
 #include "client/cli/base/output.h"
-#include "client/cli/topics/topic_facts.h"
+#include "client/cli/base/topic_facts.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {

@@ -5,7 +5,7 @@
 
 #include "client/cli/apply/kinds/rights.h"
 #include "client/cli/apply/owner_lock.h"
-#include "client/cli/apply/owners.h"
+#include "client/cli/owners/owners.h"
 
 namespace sluice::cli::applying {
 namespace {

@@ -1,5 +1,5 @@
 // The completions of a partly typed word.
-#include "client/cli/base/complete.h"
+#include "client/cli/completion/complete.h"
 
 #include <gtest/gtest.h>
 

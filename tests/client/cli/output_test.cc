@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "client/cli/topics/topic_facts.h"
+#include "client/cli/base/topic_facts.h"
 
 namespace sluice::cli {
 namespace {

@@ -1,9 +1,9 @@
 // The splits of a rollout, and their row at a broker that loses answers.
 #include <gtest/gtest.h>
 
-#include "client/cli/rollout/shares.h"
 #include "client/cli/rollout/split_row.h"
 #include "client/cli/services/service.h"
+#include "client/cli/services/shares.h"
 
 namespace sluice::cli::rollout {
 namespace {

@@ -1,8 +1,8 @@
 // The border between the sections `buckets` and `topics`. Owner: client/cli/apply.
 #pragma once
 
-#include "client/cli/apply/owners.h"
 #include "client/cli/objects/bucket_facts.h"
+#include "client/cli/owners/owners.h"
 
 namespace sluice::cli::applying {
 

@@ -3,8 +3,8 @@
 #include <fmt/core.h>
 
 #include "broker/core/topics/telemetry_share.h"
-#include "client/cli/topics/set_flag.h"
-#include "client/cli/topics/topic_facts.h"
+#include "client/cli/base/set_flag.h"
+#include "client/cli/base/topic_facts.h"
 
 namespace sluice::cli::applying {
 namespace {

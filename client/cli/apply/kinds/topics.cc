@@ -8,10 +8,10 @@
 #include "client/cli/apply/kinds/buckets.h"
 #include "client/cli/apply/kinds/gateway_items.h"
 #include "client/cli/apply/kinds/topic_changes.h"
+#include "client/cli/base/set_flag.h"
+#include "client/cli/base/topic_facts.h"
 #include "client/cli/gateway/webhook_queue.h"
 #include "client/cli/queues/queue.h"
-#include "client/cli/topics/set_flag.h"
-#include "client/cli/topics/topic_facts.h"
 #include "protocol/platform/setting_units.h"
 
 namespace sluice::cli::applying {

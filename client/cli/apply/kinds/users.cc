@@ -7,7 +7,7 @@
 #include "client/cli/apply/kinds/access.h"
 #include "client/cli/apply/kinds/rights.h"
 #include "client/cli/auth/auth.h"
-#include "client/cli/topics/set_flag.h"
+#include "client/cli/base/set_flag.h"
 #include "protocol/base/utf8.h"
 
 namespace sluice::cli::applying {

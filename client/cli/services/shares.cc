@@ -1,4 +1,4 @@
-#include "client/cli/rollout/shares.h"
+#include "client/cli/services/shares.h"
 
 #include <algorithm>
 #include <set>

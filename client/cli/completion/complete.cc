@@ -1,4 +1,4 @@
-#include "client/cli/base/complete.h"
+#include "client/cli/completion/complete.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "client/cli/topics/topic_facts.h"
+#include "client/cli/base/topic_facts.h"
 
 #include <fmt/core.h>
 

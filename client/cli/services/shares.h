@@ -1,6 +1,6 @@
 // The splits of a rollout. Each comes from the split before the rollout, so no step loses the earlier proportions.
 // Invariants: the version is the first part, so no range hides it, and a caller's key stays with it while its share grows.
-// The last part is `*`. Pure. Owner: `sluice rollout`.
+// The last part is `*`. Pure. Owner: `sluice service` and `sluice rollout`.
 #pragma once
 
 #include <sluice/discovery.h>

@@ -1,4 +1,4 @@
-#include "client/cli/topics/set_flag.h"
+#include "client/cli/base/set_flag.h"
 
 #include <fmt/core.h>
 

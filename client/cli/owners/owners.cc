@@ -1,4 +1,4 @@
-#include "client/cli/apply/owners.h"
+#include "client/cli/owners/owners.h"
 
 #include <fmt/core.h>
 
@@ -86,6 +86,15 @@ std::vector<ConfigWrite> Owners::give_up(const std::string& owner, const Names& 
     if (std::erase_if(part.claims, [&](const auto& claim) { return ids.contains(claim.first); }) != 0)
       writes.push_back(part.write(key));
   return writes;
+}
+
+Result<Owners> read_owners(const Admin& admin) {
+  // Each plan and export begins here. The old rows of a node that is cut off must not pass for "no changes".
+  if (const auto current = admin.catch_up().get(); !current && current.error().code != ErrorCode::unsupported)
+    return current.error();
+  const auto keys = admin.read_config({kApplyKeys}).get();
+  if (!keys) return keys.error();
+  return Owners(*keys);
 }
 
 }  // namespace sluice::cli::applying

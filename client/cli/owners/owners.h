@@ -6,6 +6,7 @@
 // Invariant: a claim never moves to another key, so each key can be written alone. Pure. Owner: one plan.
 #pragma once
 
+#include <sluice/admin.h>
 #include <sluice/config.h>
 
 #include <map>
@@ -17,6 +18,11 @@ namespace sluice::cli::applying {
 
 inline constexpr char kApplyKeys[] = "apply/";
 using Names = std::set<std::string>;
+
+/// KIND/NAME
+inline std::string id_of(std::string_view kind, std::string_view name) {
+  return std::string(kind).append("/").append(name);
+}
 
 /// Errors: invalid_argument.
 Result<void> check_owner(const std::string& name);
@@ -48,5 +54,7 @@ class Owners {
   std::map<std::string, List> lists_;
   std::map<std::string, std::pair<std::string, Claim>> winners_;
 };
+
+Result<Owners> read_owners(const Admin& admin);
 
 }  // namespace sluice::cli::applying

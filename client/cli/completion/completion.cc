@@ -1,5 +1,5 @@
 // `sluice completion`, and the command that its scripts call.
-#include "client/cli/base/completion.h"
+#include "client/cli/completion/completion.h"
 
 #include <fmt/core.h>
 
@@ -7,9 +7,9 @@
 #include <memory>
 
 #include "client/cli/auth/auth_table.h"
-#include "client/cli/base/complete.h"
 #include "client/cli/base/contexts.h"
 #include "client/cli/base/output.h"
+#include "client/cli/completion/complete.h"
 #include "client/cli/images/stored_names.h"
 #include "client/cli/verbs.h"
 #include "client/gateway/definitions/names.h"

@@ -1,9 +1,9 @@
-#include "client/cli/apply/hand_changes.h"
+#include "client/cli/owners/hand_changes.h"
 
 #include <fmt/core.h>
 
-#include "client/cli/apply/plan.h"
-#include "client/cli/gateway/gateway_set.h"
+#include "client/cli/base/own_rights.h"
+#include "client/cli/owners/owners.h"
 #include "protocol/base/words.h"
 
 namespace sluice::cli {
