@@ -5,12 +5,43 @@
 #error "Sluice's headers need C++20: compile with -std=c++20, or set CMAKE_CXX_STANDARD to 20"
 #endif
 
+#include <atomic>
 #include <cstddef>
 #include <memory>
 #include <type_traits>
 #include <utility>
 
 namespace sluice {
+
+namespace sluice_detail {
+/// Shares one function object among copies. It is no template, because std::shared_ptr would give
+/// the compiler some thirty functions more for each lambda.
+class SharedFunction {
+ public:
+  struct Counted {
+    virtual ~Counted() = default;
+    std::atomic<std::size_t> holders{1};
+  };
+
+  SharedFunction() = default;
+  explicit SharedFunction(Counted* first) noexcept : counted_(first) {}
+  SharedFunction(const SharedFunction& other) noexcept : counted_(other.counted_) {
+    if (counted_ != nullptr) counted_->holders.fetch_add(1, std::memory_order_relaxed);
+  }
+  SharedFunction(SharedFunction&& other) noexcept : counted_(std::exchange(other.counted_, nullptr)) {}
+  SharedFunction& operator=(SharedFunction other) noexcept {
+    std::swap(counted_, other.counted_);
+    return *this;
+  }
+  ~SharedFunction() {
+    if (counted_ != nullptr && counted_->holders.fetch_sub(1, std::memory_order_acq_rel) == 1) delete counted_;
+  }
+  Counted* get() const noexcept { return counted_; }
+
+ private:
+  Counted* counted_ = nullptr;
+};
+}  // namespace sluice_detail
 
 template <class Signature>
 class Callback;
@@ -24,21 +55,18 @@ class Callback<R(Args...)> {
   Callback(std::nullptr_t) {}
   template <class F, class = std::enable_if_t<!std::is_same_v<std::decay_t<F>, Callback> &&
                                               std::is_invocable_r_v<R, std::decay_t<F>&, Args...>>>
-  Callback(F&& callable) {
-    if (!is_empty(callable)) held_ = std::make_shared<Held<std::decay_t<F>>>(std::forward<F>(callable));
-  }
+  Callback(F&& callable) : held_(is_empty(callable) ? nullptr : new Held<std::decay_t<F>>(std::forward<F>(callable))) {}
 
-  explicit operator bool() const { return held_ != nullptr; }
+  explicit operator bool() const { return held_.get() != nullptr; }
   friend bool operator==(const Callback& callback, std::nullptr_t) { return !callback; }
   R operator()(Args... args) const {
     if constexpr (requires { R(); })
-      if (!held_) return R();
-    return held_->call(std::forward<Args>(args)...);
+      if (!*this) return R();
+    return static_cast<Base*>(held_.get())->call(std::forward<Args>(args)...);
   }
 
  private:
-  struct Base {
-    virtual ~Base() = default;
+  struct Base : sluice_detail::SharedFunction::Counted {
     virtual R call(Args... args) = 0;
   };
   template <class F>
@@ -60,7 +88,7 @@ class Callback<R(Args...)> {
       return false;
   }
 
-  std::shared_ptr<Base> held_;
+  sluice_detail::SharedFunction held_;
 };
 
 }  // namespace sluice

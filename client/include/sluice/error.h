@@ -3,12 +3,14 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
+#include <new>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <type_traits>
 #include <utility>
-#include <variant>
+#include <variant>  // programs of earlier releases may rely on this include
 
 namespace sluice {
 
@@ -229,12 +231,52 @@ class [[nodiscard]] Result : public sluice_detail::ResultMembers<Result<T>> {
   /// The type of the value.
   using value_type = T;
 
-  Result(T value) : state_(std::in_place_index<0>, std::move(value)) {}
-  Result(Error error) : state_(std::in_place_index<1>, std::move(error)) {}
+  Result(T value) : held_value_(std::move(value)), ok_(true) {}
+  Result(Error error) : held_error_(std::move(error)), ok_(false) {}
+  /// A result can be copied and assigned if its value can.
+  Result(const Result& other)
+    requires std::is_copy_constructible_v<T>
+      : sluice_detail::ResultMembers<Result>(), ok_(other.ok_) {
+    if (ok_)
+      ::new (storage()) T(other.held_value_);
+    else
+      ::new (storage()) Error(other.held_error_);
+  }
+  /// See above.
+  Result(Result&& other) noexcept(std::is_nothrow_move_constructible_v<T>) : ok_(other.ok_) {
+    if (ok_)
+      ::new (storage()) T(std::move(other.held_value_));
+    else
+      ::new (storage()) Error(std::move(other.held_error_));
+  }
+  /// See above.
+  Result& operator=(const Result& other)
+    requires std::is_copy_constructible_v<T> && std::is_copy_assignable_v<T>
+  {
+    if (this != &other) *this = Result(other);
+    return *this;
+  }
+  /// See above.
+  Result& operator=(Result&& other) noexcept(std::is_nothrow_move_constructible_v<T> &&
+                                             std::is_nothrow_move_assignable_v<T>)
+    requires std::is_move_assignable_v<T>
+  {
+    if (ok_ && other.ok_) {
+      held_value_ = std::move(other.held_value_);
+    } else if (other.ok_) {
+      emplace(std::move(other.held_value_));
+    } else {
+      Error error = std::move(other.held_error_);
+      destroy();
+      construct_error(std::move(error));
+    }
+    return *this;
+  }
+  ~Result() { destroy(); }
 
-  explicit operator bool() const { return state_.index() == 0; }
+  explicit operator bool() const { return ok_; }
   /// Whether there is a value, like operator bool.
-  bool ok() const { return state_.index() == 0; }
+  bool ok() const { return ok_; }
   /// The value. Use it only if there is one. A temporary result returns the value itself,
   /// so `for (auto& r : *subscriber.poll(1s))` keeps it for as long as the loop runs.
   T& operator*() & { return *held(); }
@@ -258,10 +300,15 @@ class [[nodiscard]] Result : public sluice_detail::ResultMembers<Result<T>> {
   T value_or(U&& other) && {
     return ok() ? std::move(*held()) : static_cast<T>(std::forward<U>(other));
   }
-  /// Replaces the value or the error with a new value.
+  /// Replaces the value or the error with a new value. If its constructor throws, the result has an error.
   template <class... Args>
   T& emplace(Args&&... args) {
-    return state_.template emplace<0>(std::forward<Args>(args)...);
+    destroy();
+    Refill refill{this};
+    ::new (storage()) T(std::forward<Args>(args)...);
+    refill.result = nullptr;
+    ok_ = true;
+    return held_value_;
   }
   /// Whether there is a value, and it equals `other`.
   bool operator==(const T& other) const
@@ -271,18 +318,41 @@ class [[nodiscard]] Result : public sluice_detail::ResultMembers<Result<T>> {
   }
   /// The error. Use it only if there is no value.
   const Error& error() const {
-    if (const Error* error = std::get_if<1>(&state_)) return *error;
+    if (!ok_) return held_error_;
     sluice_detail::end_program(nullptr);
   }
 
  private:
+  struct Refill {
+    Result* result;
+    ~Refill() {
+      if (result != nullptr) result->construct_error({});
+    }
+  };
+
+  void* storage() { return &held_error_; }
+  void construct_error(Error error) {
+    ::new (storage()) Error(std::move(error));
+    ok_ = false;
+  }
+  void destroy() {
+    if (ok_)
+      held_value_.~T();
+    else
+      held_error_.~Error();
+  }
   T* held() {
-    if (T* value = std::get_if<0>(&state_)) return value;
-    sluice_detail::end_program(std::get_if<1>(&state_));
+    if (ok_) return std::addressof(held_value_);
+    sluice_detail::end_program(&held_error_);
   }
   const T* held() const { return const_cast<Result*>(this)->held(); }
 
-  std::variant<T, Error> state_;
+  // A std::variant would give the compiler about a hundred functions more for each type.
+  union {
+    T held_value_;
+    Error held_error_;
+  };
+  bool ok_;
 };
 
 /// Success, or an Error.

@@ -66,25 +66,123 @@ class Driver {
 /// `by` makes callbacks, or on another one if that client has ended.
 void call_later(const std::weak_ptr<Driver>& by, Callback<void()> call);
 
-template <class T>
-class PendingState {
+/// The state of a call, as far as it does not depend on the type of the outcome.
+class PendingBase {
  public:
-  explicit PendingState(std::weak_ptr<Driver> driver) : driver_(std::move(driver)) {}
-  PendingState(const PendingState&) = delete;
-  PendingState& operator=(const PendingState&) = delete;
-  ~PendingState() {
-    if (outcome_) unwanted(std::move(*outcome_), false);
-  }
+  explicit PendingBase(std::weak_ptr<Driver> driver) : driver_(std::move(driver)) {}
+  PendingBase(const PendingBase&) = delete;
+  PendingBase& operator=(const PendingBase&) = delete;
 
   /// Whether get() would return without waiting.
   bool ready() {
     const std::lock_guard lock(mutex_);
-    return outcome_ || given_ || !under_way_;
+    return has_outcome_ || given_ || !under_way_;
   }
   bool cancelled() {
     const std::lock_guard lock(mutex_);
     return cancelled_;
   }
+  /// Calls `call` as soon as there is an outcome, possibly at once. If none will come, because
+  /// it was taken or belongs to no call, get() says so: that is an outcome, too.
+  void when_ready(Callback<void()> call) {
+    {
+      const std::lock_guard lock(mutex_);
+      if (!has_outcome_ && under_way_ && !claimed_) {
+        when_ready_ = std::move(call);
+        return;
+      }
+    }
+    call();
+  }
+  void rouse() const {
+    if (const auto by = driver_.lock()) by->rouse();
+  }
+
+  void begin() { under_way_ = true; }
+  void add_finisher() { finishers_.fetch_add(1, std::memory_order_relaxed); }
+  /// Returns true if that was the last finisher, and none has given an outcome.
+  bool drop_finisher() { return finishers_.fetch_sub(1, std::memory_order_acq_rel) == 1 && !finished_; }
+  /// Returns a function that tells whether somebody may still wait for the outcome.
+  static auto wanted(const std::shared_ptr<PendingBase>& call) {
+    return [waits = std::weak_ptr(call)] {
+      const auto state = waits.lock();
+      return state && !state->cancelled();
+    };
+  }
+
+ protected:
+  ~PendingBase() = default;
+
+  /// Claims the outcome for get(), and waits for it. Returns the reason if that is not possible.
+  std::optional<Error> claim_and_wait() {
+    {
+      const std::lock_guard lock(mutex_);
+      if (!under_way_) return no_call();
+      if (claimed_) return taken();
+      if (!has_outcome_ && would_deadlock()) return sluice_detail::would_deadlock();
+      claimed_ = true;
+    }
+    if (!ready()) wait();
+    return std::nullopt;
+  }
+  /// Tells all who wait that the outcome is stored. It releases the lock.
+  void announce(std::unique_lock<std::mutex>& lock) {
+    const bool answers = waits_for_others_;
+    auto call = std::move(when_ready_);
+    changed_.notify_all();
+    lock.unlock();
+    if (call) return call();
+    if (!answers && on_library_thread()) return;  // the thread in drive() notices it itself
+    const auto by = driver_.lock();
+    if (!by) return;
+    if (answers)
+      by->answered();
+    else
+      by->wake();
+  }
+
+  const std::weak_ptr<Driver> driver_;
+  bool under_way_ = false;  ///< a call that gives the outcome has begun; set before that
+  bool finished_ = false;   ///< set by a finisher, and read by the last of them
+  std::mutex mutex_;        // guards all members below, except for the atomic one
+  bool has_outcome_ = false;
+  bool claimed_ = false;  ///< by get() or then()
+  bool given_ = false;    ///< the outcome was passed on
+  bool cancelled_ = false;
+
+ private:
+  bool would_deadlock() const {
+    const auto by = driver_.lock();
+    return by ? by->here() : on_library_thread();
+  }
+  void wait() {
+    const auto by = driver_.lock();
+    if (by && by->drive([this] { return ready(); })) return;
+    std::unique_lock lock(mutex_);
+    if (has_outcome_) {
+      lock.unlock();
+      if (by) by->answered();
+      return;
+    }
+    waits_for_others_ = by != nullptr;
+    changed_.wait(lock, [this] { return has_outcome_; });
+  }
+
+  bool waits_for_others_ = false;
+  std::condition_variable changed_;
+  Callback<void()> when_ready_;
+  std::atomic<int> finishers_{0};
+};
+
+template <class T>
+class PendingState final : public PendingBase {
+ public:
+  explicit PendingState(std::weak_ptr<Driver> driver) : PendingBase(std::move(driver)) {}
+  ~PendingState() {
+    if (has_outcome_) unwanted(release(), false);
+  }
+  static PendingState& of(const std::shared_ptr<PendingBase>& state) { return static_cast<PendingState&>(*state); }
+
   void finish(Result<T> result) {
     finished_ = true;
     std::unique_lock lock(mutex_);
@@ -110,22 +208,15 @@ class PendingState {
       lock.unlock();
       return call_back(std::move(call), std::move(why));
     }
-    if (!outcome_) return store(lock, std::move(why));
-    Result<T> old = std::move(*outcome_);
-    outcome_.emplace(std::move(why));
+    if (!has_outcome_) return store(lock, std::move(why));
+    Result<T> old = release();
+    put(std::move(why));
     lock.unlock();
     unwanted(std::move(old), true);
   }
 
   Result<T> get() {
-    {
-      const std::lock_guard lock(mutex_);
-      if (!under_way_) return no_call();
-      if (claimed_) return taken();
-      if (!outcome_ && would_deadlock()) return sluice_detail::would_deadlock();
-      claimed_ = true;
-    }
-    if (!ready()) wait();
+    if (auto refused = claim_and_wait()) return std::move(*refused);
     Callback<void(Result<T>, bool)> unused;  // destroyed after the lock is released
     const std::lock_guard lock(mutex_);
     return take(unused);
@@ -138,7 +229,7 @@ class PendingState {
       if (!under_way_) {
         result = no_call();
       } else if (!std::exchange(claimed_, true)) {
-        if (!outcome_) {
+        if (!has_outcome_) {
           then_ = std::move(call);
           return;
         }
@@ -147,38 +238,29 @@ class PendingState {
     }
     call_back(std::move(call), std::move(result));
   }
-  /// Calls `call` as soon as there is an outcome, possibly at once. If none will come, because
-  /// it was taken or belongs to no call, get() says so: that is an outcome, too.
-  void when_ready(Callback<void()> call) {
-    {
-      const std::lock_guard lock(mutex_);
-      if (!outcome_ && under_way_ && !claimed_) {
-        when_ready_ = std::move(call);
-        return;
-      }
-    }
-    call();
-  }
   void when_unwanted(Callback<void(Result<T>, bool)> call) { when_unwanted_ = std::move(call); }
-  void rouse() const {
-    if (const auto by = driver_.lock()) by->rouse();
-  }
-
-  void begin() { under_way_ = true; }
-  void add_finisher() { finishers_.fetch_add(1, std::memory_order_relaxed); }
-  void drop_finisher() {
-    if (finishers_.fetch_sub(1, std::memory_order_acq_rel) == 1 && !finished_)
-      finish(Error{ErrorCode::closed, "the client ended before the call did"});
-  }
 
  private:
   /// `unused` gets the function for unwanted outcomes, which is no longer needed and may hold much memory.
   Result<T> take(Callback<void(Result<T>, bool)>& unused) {
     given_ = true;
     if (!cancelled_) unused = std::move(when_unwanted_);
-    Result<T> result = std::move(*outcome_);
-    outcome_.reset();
+    return release();
+  }
+  Result<T> release() {
+    has_outcome_ = false;
+    Result<T> result = std::move(outcome_);
+    outcome_.~Result();
     return result;
+  }
+  void put(Result<T>&& result) {
+    if (has_outcome_) outcome_.~Result();
+    ::new (static_cast<void*>(&outcome_)) Result<T>(std::move(result));
+    has_outcome_ = true;
+  }
+  void store(std::unique_lock<std::mutex>& lock, Result<T> result) {
+    put(std::move(result));
+    announce(lock);
   }
   void call_back(Callback<void(Result<T>)> call, Result<T> result) {
     call_later(driver_, [call = std::move(call), result = std::move(result)]() mutable { call(std::move(result)); });
@@ -187,52 +269,12 @@ class PendingState {
     const auto call = std::move(when_unwanted_);
     if (result && call) call(std::move(result), cancelled);
   }
-  void store(std::unique_lock<std::mutex>& lock, Result<T> result) {
-    outcome_.emplace(std::move(result));
-    const bool answers = waits_for_others_;
-    auto call = std::move(when_ready_);
-    changed_.notify_all();
-    lock.unlock();
-    if (call) return call();
-    if (!answers && on_library_thread()) return;  // the thread in drive() notices it itself
-    const auto by = driver_.lock();
-    if (!by) return;
-    if (answers)
-      by->answered();
-    else
-      by->wake();
-  }
-  bool would_deadlock() const {
-    const auto by = driver_.lock();
-    return by ? by->here() : on_library_thread();
-  }
-  void wait() {
-    const auto by = driver_.lock();
-    if (by && by->drive([this] { return ready(); })) return;
-    std::unique_lock lock(mutex_);
-    if (outcome_) {
-      lock.unlock();
-      if (by) by->answered();
-      return;
-    }
-    waits_for_others_ = by != nullptr;
-    changed_.wait(lock, [this] { return outcome_.has_value(); });
-  }
 
-  const std::weak_ptr<Driver> driver_;
-  std::atomic<int> finishers_{0};
-  bool under_way_ = false;                         ///< a call that gives the outcome has begun; set before that
-  bool finished_ = false;                          ///< set by a finisher, and read by the last of them
   Callback<void(Result<T>, bool)> when_unwanted_;  ///< set before the call begins
-  std::mutex mutex_;                               // guards all members below
-  std::condition_variable changed_;
-  std::optional<Result<T>> outcome_;
-  Callback<void(Result<T>)> then_;
-  Callback<void()> when_ready_;
-  bool waits_for_others_ = false;
-  bool claimed_ = false;  ///< by get() or then()
-  bool given_ = false;    ///< the outcome was passed on
-  bool cancelled_ = false;
+  Callback<void(Result<T>)> then_;                 // the mutex guards it, and the outcome
+  union {
+    Result<T> outcome_;  ///< it exists while `has_outcome_` is set
+  };
 };
 
 /// The library's side of a Pending: gives a call its outcome. If the last copy is
@@ -240,28 +282,26 @@ class PendingState {
 template <class T>
 class Finisher {
  public:
-  explicit Finisher(std::shared_ptr<PendingState<T>> state) : state_(std::move(state)) { state_->add_finisher(); }
+  /// `state` is a PendingState<T>.
+  explicit Finisher(std::shared_ptr<PendingBase> state) : state_(std::move(state)) { state_->add_finisher(); }
   Finisher(const Finisher& other) : Finisher(other.state_) {}
   Finisher(Finisher&&) noexcept = default;
   Finisher& operator=(const Finisher&) = delete;
   Finisher& operator=(Finisher&&) = delete;
   ~Finisher() {
-    if (state_) state_->drop_finisher();
+    if (state_ && state_->drop_finisher()) finish(Error{ErrorCode::closed, "the client ended before the call did"});
   }
   void operator()(Result<T> result) const {
-    if (!queues_callbacks()) return state_->finish(std::move(result));
-    queue_callback([self = *this, result = std::move(result)]() mutable { self.state_->finish(std::move(result)); });
+    if (!queues_callbacks()) return finish(std::move(result));
+    queue_callback([self = *this, result = std::move(result)]() mutable { self.finish(std::move(result)); });
   }
   /// Returns a function that tells whether somebody may still wait for the outcome.
-  auto wanted() const {
-    return [waits = std::weak_ptr(state_)] {
-      const auto state = waits.lock();
-      return state && !state->cancelled();
-    };
-  }
+  auto wanted() const { return PendingBase::wanted(state_); }
 
  private:
-  std::shared_ptr<PendingState<T>> state_;
+  void finish(Result<T>&& result) const { PendingState<T>::of(state_).finish(std::move(result)); }
+
+  std::shared_ptr<PendingBase> state_;
 };
 }  // namespace sluice_detail
 
@@ -286,7 +326,7 @@ class [[nodiscard]] Pending {
 
   /// Waits for the outcome and returns it. Errors: those of the call; would_deadlock
   /// on the library's thread; invalid_argument if the outcome was already taken.
-  Result<T> get() const { return state_ ? state_->get() : sluice_detail::no_call(); }
+  Result<T> get() const { return state_ ? typed().get() : sluice_detail::no_call(); }
   /// Whether get() would return at once.
   bool ready() const {
     if (!state_ || state_->ready()) return true;
@@ -298,13 +338,13 @@ class [[nodiscard]] Pending {
   void then(Callback<void(Result<T>)> call) const {
     if (!state_)
       return sluice_detail::call_later({}, [call = std::move(call)]() mutable { call(sluice_detail::no_call()); });
-    if (call) state_->then(std::move(call));
+    if (call) typed().then(std::move(call));
     state_->rouse();
   }
   /// Ends the wait: the outcome is `cancelled`, unless it was already taken. The call may
   /// still take effect. Records that Subscriber::next() had found go to the next poll.
   void cancel() const {
-    if (state_) state_->cancel();
+    if (state_) typed().cancel();
   }
   /// Says that the outcome does not matter.
   void forget() const {
@@ -318,7 +358,7 @@ class [[nodiscard]] Pending {
   }
   /// For the library: calls `call` with a value that nobody takes, and
   /// tells whether the call was cancelled. Set it before the call begins.
-  void when_unwanted(Callback<void(Result<T>, bool)> call) const { state_->when_unwanted(std::move(call)); }
+  void when_unwanted(Callback<void(Result<T>, bool)> call) const { typed().when_unwanted(std::move(call)); }
   /// Calls `call` as soon as there is an outcome, possibly at once. Bridges to other ways of waiting use it.
   void when_ready(Callback<void()> call) const {
     if (!state_) return call();
@@ -327,7 +367,9 @@ class [[nodiscard]] Pending {
   }
 
  private:
-  std::shared_ptr<sluice_detail::PendingState<T>> state_;
+  sluice_detail::PendingState<T>& typed() const { return sluice_detail::PendingState<T>::of(state_); }
+
+  std::shared_ptr<sluice_detail::PendingBase> state_;
 };
 
 }  // namespace sluice
