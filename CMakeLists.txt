@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(sluice VERSION 0.3.0 LANGUAGES C CXX DESCRIPTION "A log-structured message broker")
+project(sluice VERSION 0.4.0 LANGUAGES C CXX DESCRIPTION "A log-structured message broker")
 
 # One CMake library a folder; what a folder may include stands in docs/internals/architecture.md and is tested
 # by tests/structure. Sources are globbed, so adding a file needs no change here.
