@@ -1,4 +1,4 @@
-"""Logs against VictoriaLogs, the look-up of traces, and their share of the build. docs/reference/performance.md has the method."""
+"""Logs against VictoriaLogs, and the look-up of traces. docs/reference/performance.md has the method."""
 # mypy: disallow-untyped-defs
 import argparse
 import json
@@ -10,7 +10,6 @@ import sys
 import time
 
 import bench_diagnostics_data as data
-from bench_diagnostics_build import added_seconds
 from bench_diagnostics_stores import Sluice, VictoriaLogs, require
 from bench_figures import Figure, Table
 from telemetry.programs import VICTORIA_LOGS
@@ -19,7 +18,7 @@ LINES, FEW_SPANS, MANY_SPANS = 500_000, 400_000, 12_000_000
 FULL_PARTITION_BYTES = 64 << 20
 SPANS_A_BATCH = data.BATCH * len(data.SERVICES)
 SEARCHES = 5
-ROWS = ["logs", "spans", "full", "build"]
+ROWS = ["logs", "spans", "full"]
 LOG_FIGURES = [(f"CPU to take in {LINES:,} lines", "s", 0.4), ("their disk space", "bytes a line", 1.1),
                ("CPU to find a part of a word", "s", 3), ("CPU to find a whole word", "s", None)]
 
@@ -109,12 +108,6 @@ class Rows:
                 self.add("the time of that look-up", "s", 2, time.perf_counter() - begun)
                 self.add("CPU to list the newest traces there", "s", None, store.cli("trace")[0])
             self.add("CPU to list traces with --errors, where none has one", "s", None, store.cli("trace", "--errors")[0])
-
-    def build(self) -> None:
-        if self.with_peer:
-            seconds = added_seconds()
-            self.add("added to the build of the programs", "CPU seconds", 60, sum(seconds.values()))
-            self.notes.append("The build's seconds are: " + ", ".join(f"{name} {used:.1f}" for name, used in seconds.items()) + ".")
 
 
 def run(options: argparse.Namespace) -> Table:

@@ -15,16 +15,13 @@ from concurrent.futures import ThreadPoolExecutor
 import bench_load
 import bench_nodes
 import bench_servers as servers
-from bench_diagnostics_build import added_seconds
 from bench_figures import Figure, Table
 from bench_images_site import Blob, ImageSite, Registry
 from broker import wait_until
 
-ROWS = ["transfer", "beside", "compaction", "build"]
+ROWS = ["transfer", "beside", "compaction"]
 PEER = "docker-registry"
 RECORDS_A_SECOND = 500
-PARTS = {"library": r"client/core/objects/", "images": r"client/images/", "gateway": r"client/gateway/.*registry",
-         "command line": r"client/cli/.*(bucket|object|image)", "broker": r"(broker|protocol)/.*(bucket|object_|image_|images)"}
 Step = Callable[[Registry, Blob], None]
 
 
@@ -131,11 +128,6 @@ class Rows:
         settle(Registry(registry.port, [pid]))
         read = max(now - then for now, then in zip(counts(), before))
         self.figure("read by a compaction that frees nothing", "% of the bucket", "", 2).add(None, 100 * read / blob.size)
-
-    def build(self, _: ImageSite) -> None:
-        seconds = added_seconds(PARTS)
-        self.figure("added to the build of the programs", "CPU seconds", "", 120).add(None, sum(seconds.values()))
-        self.notes.append("The build's seconds are: " + ", ".join(f"{name} {used:.1f}" for name, used in seconds.items()) + ".")
 
 
 def run(options: argparse.Namespace) -> Table:

@@ -10,18 +10,15 @@ import time
 from collections.abc import Callable, Iterator
 
 import bench_servers as servers
-from bench_diagnostics_build import added_seconds
 from bench_figures import Figure, Table
 from bench_gateway_site import CONNECTIONS, Server, await_forwarding, pids_of, require, wrk
 from bench_mesh_calls import Answer, Caller, Load
 from bench_mesh_site import Agent, MeshSite, envoy_version
 
-ROWS = ["failures", "changes", "rate", "memory", "build"]
+ROWS = ["failures", "changes", "rate", "memory"]
 WARM_UP_S = 5  # no call ends before the handshakes of all connections
 EVERY_S = 0.1
 WATCHERS_AN_ENVOY = 4
-PARTS = {"command line": r"client/cli/.*(mesh|polic)", "library": r"client/core/.*(mesh|/identity)",
-         "gateway": r"client/gateway/.*mesh", "broker": r"(broker|protocol|build/.*/protocol)/.*(mesh|tls_inspection|certificate_draft)"}
 
 
 def memory_mib(agent: Agent, kind: str) -> float:
@@ -135,11 +132,6 @@ class Rows:
         for kind, name, bound in (("Rss", "resident", 5), ("Anonymous", "anonymous", None)):
             self.add(f"added to the {name} memory of `service run`", "MiB", bound, memory_mib(agent, kind) - memory_mib(plain, kind))
         self.notes.append(f"`service run` has {memory_mib(plain, 'Rss'):.1f} MiB without --mesh. The agent's figures leave out its Envoy.")
-
-    def build(self, _: MeshSite) -> None:
-        seconds = added_seconds(PARTS)
-        self.add("added to the build of the programs", "CPU seconds", 60, sum(seconds.values()))
-        self.notes.append("The build's seconds are: " + ", ".join(f"{name} {used:.1f}" for name, used in seconds.items()) + ".")
 
 
 def run(options: argparse.Namespace) -> Table:

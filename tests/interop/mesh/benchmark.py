@@ -13,5 +13,5 @@ class Benchmark(unittest.TestCase):
     def test_each_row_gives_its_figures(self):
         sys.path.append(str(HERE.parents[1] / "bench" / "families"))
         import bench_mesh
-        table = bench_mesh.run(argparse.Namespace(tests=[row for row in bench_mesh.ROWS if row != "build"], rounds=1, seconds=1, agents=3))
+        table = bench_mesh.run(argparse.Namespace(tests=bench_mesh.ROWS, rounds=1, seconds=1, agents=3))
         self.assertEqual((len(table.figures), [figure.value for figure in table.figures if figure.unit == "calls"]), (13, [0, 0, 0]), table.plain())
