@@ -71,6 +71,7 @@ class Trial:
         self.lock, self.seen = threading.Lock(), [collections.Counter() for _ in range(PARTITIONS)]
         self.done, self.ends = [0] * PARTITIONS, [0] * PARTITIONS
         self.repeated, self.over, self.exact, self.error = 0, False, exact, None
+        self.missed_session = False  # the broker has removed a member, before the trial has killed any
 
     def processed(self, partition, offset):
         with self.lock:
@@ -203,6 +204,7 @@ class Trial:
                     results[step] = self.repeated
                 except (AssertionError, subprocess.CalledProcessError, kafka.errors.KafkaError, confluent_kafka.KafkaException) as error:
                     results[step], self.error = f"failed: {error}", error
+                    self.missed_session = step in STEPS[:2] and bool(self.node.log_lines("members did not answer in time"))
                     break
         finally:
             self.over = True

@@ -128,4 +128,7 @@ class OneDeadNode(ClusterAlerts, DeadJobs):
         hook.await_alert("firing", "queue_dead", "mailer")
         self.redrive()
         hook.await_alert("resolved", "queue_dead", "mailer")
-        self.assertEqual([one for one in hook.events() if one[1] == "nodes_down"], [("firing", "nodes_down", "3")])
+        # Short rounds can see the hand-over of a leader after the node's death. No other alert may come.
+        allowed = () if REAL_TIMES else ("groups_without_leader",)
+        self.assertCountEqual([one for one in hook.events() if one[1] not in allowed],
+                              [("firing", "nodes_down", "3"), ("firing", "queue_dead", "mailer"), ("resolved", "queue_dead", "mailer")])

@@ -98,7 +98,8 @@ TEST_F(ClientSimulation, KeepsItsPromisesUnderEverySeed) {
   EXPECT_GT(billed.lost, 0U);
   EXPECT_GT(transfers.committed, count * 10);
   EXPECT_GT(transfers.copied, count * 20);
-  EXPECT_GT(std::min(transfers.aborted, transfers.unknown), count / 10);
+  EXPECT_GT(transfers.aborted, count);
+  EXPECT_GT(transfers.unknown, count / 10);  // their number depends on the latency of the simulated network
   EXPECT_GT(tallied.steps, count * 10);
   EXPECT_GT(tallied.conflicts, count * 3);
   EXPECT_GT(chores.done, count * 10);
