@@ -1,8 +1,10 @@
 // Result has the members of std::expected.
 #include <gtest/gtest.h>
+#include <sluice/callback.h>
 #include <sluice/error.h>
 
 #include <memory>
+#include <stdexcept>
 
 namespace {
 
@@ -35,6 +37,43 @@ TEST(ResultTest, MovesAValueThatCannotBeCopied) {
   other.emplace(std::make_unique<int>(5));
   owner.swap(other);
   EXPECT_EQ(*std::move(owner).transform([](std::unique_ptr<int> taken) { return *taken; }), 5);
+}
+
+TEST(ResultTest, EachAssignmentEndsTheOldValueOnce) {
+  using Shared = sluice::Result<std::shared_ptr<int>>;
+  const auto counted = std::make_shared<int>(1);
+  for (const bool had_value : {false, true})
+    for (const bool gets_value : {false, true}) {
+      const Shared source = gets_value ? Shared(counted) : Shared(kBusy);
+      Shared copied = had_value ? Shared(counted) : Shared(sluice::Error{}), moved = copied;
+      copied = source;
+      moved = Shared(source);
+      EXPECT_EQ(counted.use_count(), gets_value ? 4 : 1);
+      for (const Shared* result : {&copied, &moved})
+        EXPECT_TRUE(gets_value ? *result == counted : result->error().message == "busy");
+    }
+  EXPECT_EQ(counted.use_count(), 1);
+  static_assert(std::is_nothrow_move_constructible_v<Shared> && std::is_nothrow_move_assignable_v<Shared>);
+  static_assert(!std::is_copy_constructible_v<sluice::Result<std::unique_ptr<int>>>);
+}
+
+TEST(ResultTest, HasAnErrorAfterAConstructorHasThrown) {
+  sluice::Result<std::string> text = std::string(100, 'a');
+  EXPECT_THROW(text.emplace(std::string("short"), 9, 1), std::out_of_range);
+  EXPECT_EQ(text.error().code, sluice::ErrorCode::internal);
+}
+
+TEST(CallbackTest, CopiesShareOneFunctionUntilTheLastOneEnds) {
+  const auto counted = std::make_shared<int>(0);
+  sluice::Callback<int()> first = [counted, calls = 0]() mutable { return ++calls; }, second = first, third;
+  EXPECT_EQ(first() + second(), 3);
+  third = std::move(first);
+  second = nullptr;
+  EXPECT_EQ(third(), 3);
+  EXPECT_EQ(counted.use_count(), 2);
+  third = second;
+  EXPECT_EQ(counted.use_count(), 1);
+  EXPECT_EQ(third(), 0);
 }
 
 }  // namespace
