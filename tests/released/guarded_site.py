@@ -28,6 +28,20 @@ USERS = {"anna": "--admin", "shop": "--produce orders --own shop.>", "billing": 
          "web": "--role readers", "paused": "--admin", "gone": "--admin"}
 
 
+def take_turn(addresses: str) -> socket.socket:
+    """Waits until no other test uses these fixed addresses. An abstract socket is a lock with their scope, and it ends with its process."""
+    turn = socket.socket(socket.AF_UNIX)
+
+    def is_taken() -> bool:
+        with contextlib.suppress(OSError):
+            turn.bind(f"\0sluice-tests-{addresses}")
+            return True
+        return False
+
+    wait_until(is_taken, f"no other test uses the addresses of {addresses}", TURN_LIMIT_S)
+    return turn
+
+
 class Node(Broker):
     def __init__(self, directory: pathlib.Path, number: int, program: pathlib.Path) -> None:
         self.host = self.ip = f"{NETWORK}.{number}"
@@ -50,15 +64,7 @@ class Site(contextlib.AbstractContextManager):
         self.directory, self.cli = directory, programs / "sluice"
         self.nodes = [Node(directory, number, programs / "sluiced") for number in range(1, count + 1)]
         self.pin = ""  # with the hash of a CA, users connect by TLS
-        self.turn = socket.socket(socket.AF_UNIX)
-        wait_until(self._take_turn, f"no other test uses the addresses {NETWORK}.*", TURN_LIMIT_S)
-
-    def _take_turn(self) -> bool:
-        """An abstract socket is a lock with the same scope as the addresses, and it ends with its process."""
-        with contextlib.suppress(OSError):
-            self.turn.bind(f"\0sluice-tests-{NETWORK}")
-            return True
-        return False
+        self.turn = take_turn(NETWORK)
 
     def __exit__(self, *_: object) -> None:
         with self.turn, contextlib.ExitStack() as ends:

@@ -12,20 +12,20 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD = ROOT / "build" / "released"
-VERSIONS = {"7c7fb16": "0.1.0", "b11f1df": "0.2.0"}  # by commit, the oldest first
-PROGRAMS = ("sluiced", "sluice")
+VERSIONS = {"7c7fb16": "0.1.0", "b11f1df": "0.2.0", "eaffbbfe": "0.3.0"}  # by commit, the oldest first
+PACKAGES = {"sluiced": "sluice-broker", "sluice": "sluice-cli", "sluice-gateway": "sluice-gateway"}  # by program
 
 
-def packages_of(release: str, names: tuple[str, str] = ("sluice-broker", "sluice-cli")) -> list[pathlib.Path]:
-    """Two packages of a release. The list is empty if the directories have neither."""
+def packages_of(release: str, names: tuple[str, ...] = ("sluice-broker", "sluice-cli")) -> list[pathlib.Path]:
+    """These packages of a release. The list is empty if the directories have none of them."""
     directories = [pathlib.Path(name) for name in os.environ.get("SLUICE_RELEASED_PACKAGES", "").split(":") if name]
     for directory in directories:
         if not directory.is_dir():
             sys.exit(f"SLUICE_RELEASED_PACKAGES names {directory}, which is not a directory")
     found = [[file for directory in directories for file in directory.glob(f"{package}_{VERSIONS[release]}-*.deb")]
              for package in names]
-    if [len(files) for files in found] not in ([0, 0], [1, 1]):
-        sys.exit(f"SLUICE_RELEASED_PACKAGES must have one {names[0]} and one {names[1]} of {VERSIONS[release]}, but it has {found}")
+    if {len(files) for files in found} not in ({0}, {1}):
+        sys.exit(f"SLUICE_RELEASED_PACKAGES must have one each of {', '.join(names)} of {VERSIONS[release]}, but it has {found}")
     return [file for files in found for file in files]
 
 
@@ -65,12 +65,13 @@ def library_of(release: str) -> pathlib.Path:
 
 
 def programs_of(release: str) -> pathlib.Path:
-    """Returns a directory with the release's sluiced and sluice."""
-    packages = packages_of(release)
+    """Returns a directory with the release's sluiced and sluice, and from 0.3.0 on its gateway."""
+    programs = tuple(PACKAGES)[:2 if release in ("7c7fb16", "b11f1df") else 3]
+    packages = packages_of(release, tuple(PACKAGES[name] for name in programs))
     directory = unpacked(release, packages) / "bin" if packages else BUILD / release / "built"
     if not directory.exists():
-        build(release, directory, PROGRAMS, [f"build/release/{name}" for name in PROGRAMS])
-    for name in PROGRAMS:
+        build(release, directory, programs, [f"build/release/{name}" for name in programs])
+    for name in programs:
         done = subprocess.run([directory / name, "--version"], capture_output=True, text=True)
         if VERSIONS[release] not in done.stdout:
             sys.exit(f"{directory / name} does not run as {VERSIONS[release]}: {done.stdout}{done.stderr}"
