@@ -43,5 +43,5 @@ if(benchmark_FOUND)
   sluice_bench(bench_micro FILES micro DEPENDS sluice_kafka_peer sluice_shard sluice_net benchmark::benchmark benchmark::benchmark_main)
 endif()
 
-# test_bench.py runs these.
+# test_bench.py runs these, in a slower tier than `./dev test`.
 add_dependencies(process_test_programs bench_floor bench_sender bench_produce bench_fetch bench_messaging)

@@ -5,6 +5,5 @@ add_subdirectory(core)
 
 if(SLUICE_BROKER)
   # sluice::testing::Broker: a whole node on a simulated disk, for users' unit tests. Who links it links a libsluice too.
-  sluice_library(sluice_testing FILES testing DEPENDS sluice_headers PRIVATE sluice_app sluice_sim)
-  add_subdirectory(examples)
+  sluice_library(sluice_testing PCH service FILES testing DEPENDS sluice_headers PRIVATE sluice_app sluice_sim)
 endif()

@@ -34,8 +34,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   target_compile_options(sluice_flags INTERFACE -Wno-error=dangling-pointer -Wno-error=stringop-overflow
     -Wno-error=array-bounds -Wno-error=maybe-uninitialized -Wno-error=restrict -Wno-error=nonnull)
 endif()
-if(SLUICE_UNITY AND NOT SLUICE_LEVELS)
-  target_compile_options(sluice_flags INTERFACE -Wno-shadow)  # in a whole library, names would shadow those of unrelated files
+if(SLUICE_UNITY AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  target_compile_options(sluice_flags INTERFACE -Wno-shadow)  # g++ finds many names that shadow those of unrelated files
 endif()
 if(SLUICE_SANITIZE)
   add_compile_options(-fsanitize=${SLUICE_SANITIZE} -fno-sanitize-recover=all)
@@ -88,7 +88,7 @@ function(sluice_library name)
   if(protos)
     sluice_messages(${name} ${protos})
   endif()
-  sluice_divide(${name} "${sources}" ${ARG_LEVEL})
+  sluice_divide("${sources}" ${ARG_LEVEL})
 
   # Each level has its own archive. NAME is the archive of the default level, and brings the others along.
   foreach(level FAST SMALL PLAIN)
@@ -101,7 +101,7 @@ function(sluice_library name)
       set(archive ${name})
     else()
       list(APPEND others ${archive})
-      if(level STREQUAL "PLAIN" OR NOT pch MATCHES "^(service|none)$")
+      if(NOT SLUICE_${level}_FLAGS STREQUAL SLUICE_${ARG_LEVEL}_FLAGS AND (level STREQUAL "PLAIN" OR NOT pch MATCHES "^(service|none)$"))
         set(pch base)  # these few units are not worth another large header
       endif()
     endif()
@@ -132,7 +132,7 @@ function(sluice_program name)
   sluice_default(ARG_FILES *.cc)
   set(ARG_${ARG_LEVEL} ${ARG_UNITS})
   sluice_find_sources(sources "${ARG_FILES}" "${ARG_EXCLUDE}")
-  sluice_divide(${name} "${sources}" ${ARG_LEVEL})
+  sluice_divide("${sources}" ${ARG_LEVEL})
   add_executable(${name} ${sources_${ARG_LEVEL}})
   target_link_libraries(${name} PRIVATE sluice_flags ${ARG_DEPENDS})
   sluice_compile(${name} ${ARG_LEVEL} ${ARG_PCH})
@@ -142,6 +142,7 @@ endfunction()
 # sluice_test(NAME DEPENDS target... [LABELS label...] [COVERS folder...] [SHARDS count] ...): a program of GoogleTest.
 # It also takes the arguments of sluice_program.
 #   LABELS  sim: it runs seeds of a simulator. threads: it has several threads, so it is worth the thread sanitizer.
+#           waits: it mostly waits for real timers, so it takes only half a core.
 #   COVERS  `./dev test FOLDER` runs it for these folders, and for the folder that its own folder mirrors.
 #   SHARDS  so many processes share its tests.
 function(sluice_test name)

@@ -1,16 +1,19 @@
 # How sources become calls of the compiler: units, levels, precompiled headers and the order of linking.
 #
-# A unit is a set of files that are compiled as one, so they share the cost of their headers and templates. With SLUICE_UNITY
-# alone, a whole library is one unit. With SLUICE_LEVELS, each folder is one. A CMakeLists.txt can take files out into further
-# units. It writes a unit as one string of patterns: "gate.cc access/auth_*.cc". A folder's name stands for its files.
+# A unit is a set of files that are compiled as one, so they share the cost of their headers and templates. With SLUICE_UNITY, the
+# files of a library or program are one unit. Its CMakeLists.txt can take files out into further units. It writes a unit as one
+# string of patterns: "gate.cc access/auth_*.cc". A folder's name stands for its files.
 #
-# A level says how much the compiler optimises a unit:
+# A level says how much the compiler optimises a unit, if SLUICE_LEVELS is on:
 #   FAST   -O2  the path of a record
-#   SMALL  -Oz  administration, coordinators, HTTP and the console
+#   SMALL  -Oz  administration, coordinators, HTTP and the console; -O0 with SLUICE_QUICK
 #   PLAIN  -O0  code that runs once, and tests
 set(SLUICE_FAST_FLAGS -O2)
 set(SLUICE_SMALL_FLAGS -Oz)
 set(SLUICE_PLAIN_FLAGS -O0)
+if(SLUICE_QUICK)
+  set(SLUICE_SMALL_FLAGS -O0)
+endif()
 
 macro(sluice_default variable)
   if(NOT ${variable})
@@ -67,7 +70,7 @@ endfunction()
 
 # Puts each source into a unit, and returns the sources of each level in sources_LEVEL. It reads the named units from ARG_LEVEL.
 # A file that several units name belongs to the first of them.
-function(sluice_divide name sources default_level)
+function(sluice_divide sources default_level)
   set(files_FAST "")
   set(files_SMALL "")
   set(files_PLAIN "")
@@ -79,11 +82,10 @@ function(sluice_divide name sources default_level)
     endif()
     if(SLUICE_LEVELS)
       list(APPEND files_${level} ${source})
-      string(MAKE_C_IDENTIFIER ${unit} group)
     else()
       list(APPEND files_${default_level} ${source})
-      set(group ${name})
     endif()
+    string(MAKE_C_IDENTIFIER ${unit} group)
     if(source MATCHES "\\.c$")
       set_source_files_properties(${source} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
     else()
@@ -105,9 +107,7 @@ function(sluice_divide name sources default_level)
     endforeach()
   endforeach()
   foreach(file ${sources})
-    cmake_path(GET file PARENT_PATH folder)
-    cmake_path(GET folder FILENAME folder)
-    place(${file} ${default_level} ${folder})
+    place(${file} ${default_level} rest)
   endforeach()
   foreach(level FAST SMALL PLAIN)
     list(SORT files_${level})
@@ -120,7 +120,7 @@ function(sluice_compile target level pch)
   set(flags)
   if(SLUICE_LEVELS)
     set(flags ${SLUICE_${level}_FLAGS})
-  elseif(SLUICE_SANITIZE AND target MATCHES "^(sluice_(base|io|sim|sim_clock|journal|log|raft|net)|raft_sim_test)$")
+  elseif(SLUICE_SANITIZE AND target MATCHES "^sluice_(base|io|sim|sim_clock|journal|log|raft|net)$")
     set(flags -O1)  # the tests spend their time here; for the other folders, optimising takes more time than it saves
   elseif(level STREQUAL "PLAIN" AND target MATCHES "_test$" AND NOT SLUICE_SANITIZE)
     set(flags ${SLUICE_PLAIN_FLAGS})
@@ -142,7 +142,7 @@ function(sluice_compile target level pch)
     if(pch MATCHES "^(service|broker_test)$")
       add_dependencies(${header} messages)
     endif()
-    if(pch STREQUAL "cli")
+    if(pch STREQUAL "client")
       target_link_libraries(${header} PRIVATE sluice_headers)
     elseif(pch MATCHES "test$")
       target_link_libraries(${header} PRIVATE GTest::gtest)

@@ -1,4 +1,4 @@
-# What is installed, and the Debian packages: `cmake --install build/release --prefix DIR`, `./dev package`.
+# What is installed, and the Debian packages: `cmake --install build/packaged --prefix DIR`, `./dev package`.
 # tests/install looks at all of it.
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
@@ -16,7 +16,9 @@ function(sluice_install_service component program folder user settings)
     include(\"${CMAKE_CURRENT_SOURCE_DIR}/install_service.cmake\")" COMPONENT ${component})
 endfunction()
 sluice_install_service(broker sluiced . sluice sluiced.toml)
-sluice_install_service(gateway sluice-gateway gateway sluice-gateway gateway.env)
+if(SLUICE_GATEWAY)
+  sluice_install_service(gateway sluice-gateway gateway sluice-gateway gateway.env)
+endif()
 install(DIRECTORY prometheus DESTINATION ${CMAKE_INSTALL_DATADIR}/sluice COMPONENT broker)
 
 # ---- The command line, where it is built ----

@@ -1,4 +1,4 @@
-"""Runs commands side by side, and shows how far they are.
+"""Runs commands, and shows how far they are.
 
 A terminal gets one line that is redrawn, and the output that counts no step: a compiler's message, or a failed test. A pipe or
 a file gets every line. Owner: run_tests.
@@ -25,6 +25,7 @@ class Stage:
     done: int = 0
     total: int = 0
     skipped: int = 0
+    programs: int = 0  # the runs of test programs among the steps
     failed: list[str] = dataclasses.field(default_factory=list)
 
 
@@ -38,21 +39,17 @@ def read_ninja(stage: Stage, line: str) -> bool:
     return not step and not line.startswith("ninja: no work to do")
 
 
-def read_ctest(stage: Stage, line: str) -> bool:
-    if test := re.match(r" *(\d+)/(\d+) Test +#\d+: (\S+) \.* *(\S+)", line):
-        stage.done, stage.total = int(test[1]), int(test[2])
-        if test[4] != "Passed":
-            stage.failed.append(test[3])
-        return test[4] != "Passed"
-    return not re.match(r" *Start +\d+: |Test project |Internal ctest |\d+% tests passed|Total Test time|$", line)
-
-
 def read_run_all(stage: Stage, line: str) -> bool:
-    if test := re.match(r"(ok|FAILED|skipped) +(\S+)", line):
+    if total := re.match(r"running (\d+) tests", line):
+        stage.total = int(total[1])
+    elif line.startswith("skipped unit."):  # one test of a program
+        return True
+    elif test := re.match(r"(ok|FAILED|skipped) +(unit\.)?", line):
         stage.done += 1
+        stage.programs += bool(test[2])
         stage.skipped += test[1] == "skipped"
         return test[1] != "ok"
-    if failed := re.match(r"failed: (.*)", line):
+    elif failed := re.match(r"failed: (?:unit\.)?(.*)", line):
         stage.failed.append(failed[1])
     return not re.match(r"running \d+ tests|bounds |\d+ passed, \d+ failed", line)
 

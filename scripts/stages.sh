@@ -9,7 +9,10 @@ stage() {  # NAME COMMAND...
   echo "=== $1 ($(date -u +%H:%M:%S))"
   local begun=$SECONDS status=0 log
   log=$(mktemp)
-  "${@:2}" > >(tee "$log") 2>&1 || status=$?
+  # A process that the stage has left behind may hold the pipe, so the last line shows that the log is complete.
+  { "${@:2}" || status=$?; echo "=== end of: $1"; } > >(tee "$log") 2>&1
+  until grep -aqF "=== end of: $1" "$log"; do sleep 0.05; done
+  unlisted_skips "$log" || status=1
   stage_times+=("$(printf '%5d s  %s' $((SECONDS - begun)) "$1")")
   if [ $status = 0 ]; then
     rm "$log"
@@ -17,6 +20,29 @@ stage() {  # NAME COMMAND...
     failed_stages+=("$1")
     failed_logs+=("$log")
   fi
+}
+
+# A skipped test has proved nothing. So its line must match a pattern of .ci/skips.
+unlisted_skips() {  # LOG
+  local found
+  found=$(grep -aE '^skipped |: SKIPPED ' "$1" | grep -avEf <(grep -v -e '^#' -e '^$' .ci/skips)) || return 0
+  sed 's/^/FAILED: .ci\/skips does not list: /' <<<"$found" | tee -a "$1"
+  return 1
+}
+
+# Runs the stages of the table whose folders have changed since the commit, and names the others.
+chosen_stages() {  # TABLE COMMIT
+  local line name command folders lines
+  mapfile -t lines < <(grep -v -e '^#' -e '^$' "$1" | sed 's/ *| */|/g')
+  for line in "${lines[@]}"; do
+    IFS='|' read -r name command folders <<<"$line"
+    # shellcheck disable=SC2086 # they are lists of words
+    if git diff --quiet "$2" -- $folders; then
+      stage_times+=("   left out  $name, because its folders are unchanged: $command")
+    else
+      stage "$name: $command" $command
+    fi
+  done
 }
 
 first_failure() {  # LOG

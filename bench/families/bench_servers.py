@@ -15,13 +15,15 @@ import sys
 import bench_machine
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-BUILD = ROOT / "build" / "release"
+BUILD = ROOT / "build" / os.environ.get("SLUICE_PRESET", "release")  # ./dev bench sets it
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "sluice"  # of the peers
 os.environ.setdefault("SLUICED", str(BUILD / "sluiced"))
 sys.path.insert(0, str(ROOT / "tests" / "process" / "harness"))
 sys.dont_write_bytecode = True
 import broker as process  # noqa: E402
 import clients  # noqa: E402
+
+process.STILL.clear()
 
 SERVER_CORE, LOAD_CORE = bench_machine.cores()
 # Full rate: 1 KiB records in 64 KiB batches, 3 MiB in flight: two writes of the floor, and one to come.

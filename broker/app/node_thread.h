@@ -9,6 +9,7 @@
 
 #include "broker/app/node.h"
 #include "broker/app/shard_unit.h"
+#include "broker/app/thread_turn.h"
 #include "broker/http/metrics_page.h"
 #include "broker/http/operator_server.h"
 #include "broker/peer/peer_port.h"
@@ -43,17 +44,7 @@ struct Node::Thread {
   std::thread thread;
 
   bool turn() {
-    constexpr std::size_t kMessagesATurn = 1024;
-    bool worked = false;
-    for (ThreadMailbox* mailbox : incoming) worked |= mailbox->drain(kMessagesATurn) > 0;
-    if (unit && unit->turn()) {
-      worked = true;
-      incoming[id.value]->drain(kMessagesATurn);  // the answers to this shard's own clients
-    } else if (unit && !worked) {
-      // Each waking up would add a quarter to the time of a record of a client in lockstep.
-      loop.stay_awake_until(unit->shard().lockstep().next_step_by(spin));
-    }
-    for (auto& mailbox : outgoing) worked |= mailbox->deliver();
+    const bool worked = turn_thread(loop, id, incoming, outgoing, unit ? &unit->shard() : nullptr, spin);
     if (when_ready && unit && unit->ready()) std::exchange(when_ready, nullptr)();
     return worked;
   }

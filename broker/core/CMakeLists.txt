@@ -5,4 +5,4 @@ sluice_library(sluice_core PCH json DEPENDS sluice_platform sluice_sasl nlohmann
         cluster/cluster_view.cc request_figures.cc access/access.cc access/auth_view.cc"
        "queues/run_set.cc queues/spool_batch.cc
         queues/open_jobs.cc queues/job_index.cc queues/job_board.cc queues/queue_changes.cc queues/job_leases.cc queues/job_intake.cc"
-  SMALL "access/credentials.cc" "access registry" ". cluster partition tables topics")
+  SMALL "access/credentials.cc" "balance groups locks transactions")

@@ -231,11 +231,6 @@ void NativeInstances::update_standing(std::string_view service) {
     standing = {at->second.state == InstanceState::up, at->second.version};
 }
 
-const ServerStanding* NativeInstances::standing(const std::string& service) const {
-  const auto found = standings_.find(service);
-  return found == standings_.end() ? nullptr : &found->second;
-}
-
 void handle_list_servers(NativeCallPtr call) {
   const auto asked = call->parse<native::pb::ListServers>();
   if (!asked) return;

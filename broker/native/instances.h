@@ -35,7 +35,10 @@ class NativeInstances {
   }
   void end() { registrar_.reset(); }
   /// As ResponderSink::standing().
-  const ServerStanding* standing(const std::string& service) const;
+  const ServerStanding* standing(const std::string& service) const {
+    const auto found = standings_.find(service);
+    return found == standings_.end() ? nullptr : &found->second;
+  }
 
  private:
   struct Held {

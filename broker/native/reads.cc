@@ -164,7 +164,7 @@ void NativeReads::take(std::uint32_t id, Result<RowPage> page) {
   session_.output_changed();
 }
 
-void NativeReads::room_grew() {
+void NativeReads::send_waiting_pages() {
   std::vector<std::uint32_t> waiting;
   for (const auto& [id, read] : reads_)
     if (read.page) waiting.push_back(id);

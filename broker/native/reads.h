@@ -25,7 +25,9 @@ class NativeReads {
   void read_rows(NativeCallPtr call);
   void read_config(NativeCallPtr call);
   Result<void> unfollow(const native::Frame& frame);
-  void room_grew();
+  void room_grew() {
+    if (!reads_.empty()) send_waiting_pages();
+  }
   void end() { reads_.clear(); }
 
  private:
@@ -39,6 +41,7 @@ class NativeReads {
   void begin(NativeCall& call, ReadRowsRequest request, Read read, bool with_verifiers = false);
   void take(std::uint32_t id, Result<RowPage> page);
   void send_page(std::uint32_t id, Read& read);
+  void send_waiting_pages();
   void end_with(std::uint32_t id, const Error& error);
 
   NativeSession& session_;

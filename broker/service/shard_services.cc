@@ -107,14 +107,6 @@ void ShardServices::drain() {
 
 QueueApi& ShardServices::queues() { return *queues_; }
 
-void ShardServices::produce(const CallerPtr& caller, ProduceRequest request,
-                            UniqueFunction<void(std::vector<ProducePartResult>)> done) {
-  produce_.produce(std::move(request), caller, std::move(done));
-}
-void ShardServices::fetch(const CallerPtr& caller, FetchRequest request,
-                          UniqueFunction<void(std::vector<FetchPartResult>)> done) {
-  fetch_.fetch(caller, std::move(request), std::move(done));
-}
 void ShardServices::list_offsets(const CallerPtr&, std::vector<ListOffsetsPart> parts, Isolation isolation,
                                  Millis limit, UniqueFunction<void(std::vector<ListOffsetsResult>)> done) {
   for (ListOffsetsPart& part : parts) part.isolation = isolation;

@@ -80,10 +80,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
                     UniqueFunction<void(std::vector<ListOffsetsResult>)> done) override;
   void subscribe(const CallerPtr&, SubscribeRequest request,
                  UniqueFunction<void(Result<SubscribeResult>)> done) override;
-  void request(const CallerPtr& caller, RequestCall call, UniqueFunction<void(Result<RequestReply>)> done) override {
-    if (!caller->login.is_anonymous()) call.caller = caller->login.principal();
-    requests_.request(std::move(call), std::move(done));
-  }
+  void request(const CallerPtr& caller, RequestCall call, UniqueFunction<void(Result<RequestReply>)> done) override;
   std::unique_ptr<Responder> connect_responder(const CallerPtr& caller, ResponderSink& sink) override {
     return requests_.connect(caller, sink);
   }

@@ -39,7 +39,7 @@ void fill_headers(Message& into, const std::vector<OwnedHeader>& headers) {
 
 }  // namespace
 
-Pending<Reply> send_request(const std::shared_ptr<Core>& core, Request request, std::chrono::milliseconds timeout) {
+Pending<Reply> send_request(const std::shared_ptr<Core>& core, Request&& request, std::chrono::milliseconds timeout) {
   auto pending = core->pending<Reply>();
   auto question = std::make_shared<pb::Request>();
   question->set_subject(std::move(request.subject));

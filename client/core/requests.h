@@ -9,7 +9,7 @@
 
 namespace sluice {
 
-Pending<Reply> send_request(const std::shared_ptr<Core>& core, Request request, std::chrono::milliseconds timeout);
+Pending<Reply> send_request(const std::shared_ptr<Core>& core, Request&& request, std::chrono::milliseconds timeout);
 Pending<Responder> start_responder(const std::shared_ptr<Core>& core, ServeOptions options, Handler handler,
                                    std::chrono::milliseconds timeout);
 

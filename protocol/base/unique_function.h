@@ -21,15 +21,17 @@ class UniqueFunction<R(Args...)> {
   UniqueFunction() = default;
   UniqueFunction(std::nullptr_t) {}
 
-  template <class F, class D = std::decay_t<F>,
-            class = std::enable_if_t<!std::is_same_v<D, UniqueFunction> && std::is_invocable_r_v<R, D&, Args...>>>
+  // Plain expressions and functions take the compiler much less time than std::is_invocable_r and lambdas.
+  template <class F, class D = std::decay_t<F>, class = std::enable_if_t<!std::is_same_v<D, UniqueFunction>>,
+            class Given = decltype(std::declval<D&>()(std::declval<Args>()...)),
+            class = std::enable_if_t<std::is_void_v<R> || std::is_convertible_v<Given, R>>>
   UniqueFunction(F&& callable) {
     if constexpr (fits_inline<D>) {
       ::new (static_cast<void*>(storage_)) D(std::forward<F>(callable));
-      ops_ = &kInlineOps<D>;
+      ops_ = &Inline<D>::kOps;
     } else {
-      ::new (static_cast<void*>(storage_)) D*(new D(std::forward<F>(callable)));
-      ops_ = &kHeapOps<D>;
+      ::new (static_cast<void*>(storage_)) void*(new D(std::forward<F>(callable)));
+      ops_ = &OnHeap<D>::kOps;
     }
   }
 
@@ -61,20 +63,26 @@ class UniqueFunction<R(Args...)> {
   };
   template <class D>
   static constexpr bool fits_inline =
-      sizeof(D) <= kInlineSize && alignof(D) <= alignof(std::max_align_t) && std::is_nothrow_move_constructible_v<D>;
+      sizeof(D) <= kInlineSize && alignof(D) <= alignof(std::max_align_t) && noexcept(D(std::declval<D>()));
   template <class D>
-  static constexpr Ops kInlineOps{
-      [](void* s, Args&&... args) -> R { return (*static_cast<D*>(s))(std::forward<Args>(args)...); },
-      [](void* to, void* from) {
-        ::new (to) D(std::move(*static_cast<D*>(from)));
-        static_cast<D*>(from)->~D();
-      },
-      [](void* s) { static_cast<D*>(s)->~D(); }};
+  struct Inline {
+    static R call(void* s, Args&&... args) { return (*static_cast<D*>(s))(std::forward<Args>(args)...); }
+    static void move(void* to, void* from) {
+      ::new (to) D(std::move(*static_cast<D*>(from)));
+      static_cast<D*>(from)->~D();
+    }
+    static void destroy(void* s) { static_cast<D*>(s)->~D(); }
+    static constexpr Ops kOps{call, move, destroy};
+  };
+  static void move_pointer(void* to, void* from) { ::new (to) void*(*static_cast<void**>(from)); }
   template <class D>
-  static constexpr Ops kHeapOps{
-      [](void* s, Args&&... args) -> R { return (**static_cast<D**>(s))(std::forward<Args>(args)...); },
-      [](void* to, void* from) { ::new (to) D*(*static_cast<D**>(from)); },
-      [](void* s) { delete *static_cast<D**>(s); }};
+  struct OnHeap {
+    static R call(void* s, Args&&... args) {
+      return (*static_cast<D*>(*static_cast<void**>(s)))(std::forward<Args>(args)...);
+    }
+    static void destroy(void* s) { delete static_cast<D*>(*static_cast<void**>(s)); }
+    static constexpr Ops kOps{call, move_pointer, destroy};
+  };
 
   void take(UniqueFunction& other) {
     if (other.ops_ == nullptr) return;

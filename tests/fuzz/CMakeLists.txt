@@ -20,7 +20,7 @@ function(sluice_fuzz name)
   string(REGEX REPLACE "_fuzz$" "" subject ${name})
   if(IS_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${subject})
     add_test(NAME ${name} COMMAND ${name} -runs=0 ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${subject})
-    set_tests_properties(${name} PROPERTIES LABELS corpus)
+    set_tests_properties(${name} PROPERTIES LABELS program:${name})
   endif()
 endfunction()
 

@@ -9,6 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 import runner
 import surroundings
 from builds import Missing
+from workers import USUAL_CORES
 
 WORKERS = 4
 
@@ -30,5 +31,4 @@ def run(modules, is_quick, sluiced, *names):
     for name in [name for name in os.environ if not surroundings.KEPT.fullmatch(name)]:
         del os.environ[name]
     os.environ.update(surroundings.FIXED, SLUICED=os.path.realpath(sluiced))
-    shared, alone = (runner.long_classes_first(test for test in tests if runner.runs_alone(test) == wanted) for wanted in (False, True))
-    return runner.run(shared, alone, WORKERS)
+    return runner.run(runner.in_order(tests), WORKERS * USUAL_CORES)

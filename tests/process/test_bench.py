@@ -15,11 +15,6 @@ def program(name):
 
 
 class BenchPrograms(BrokerTest):
-    def setUp(self):
-        super().setUp()
-        if not os.access(program("bench_produce"), os.X_OK):
-            self.skipTest("the benchmarks are not built")
-
     def peer(self, name, *arguments):
         process = spawn([program(name), *map(str, arguments)], None)
         self.addCleanup(process.stdout.close)

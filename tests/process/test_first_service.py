@@ -16,7 +16,11 @@ class FirstService(CliTest):
         for code, name in re.findall(r"```cpp\n(// (\S+)\n.*?)```", PAGE, re.DOTALL):
             (self.scratch / name).write_text(code)
         script = "".join(re.findall(r"```sh\n(.*?)```", PAGE, re.DOTALL))
-        variables = {**os.environ, "SLUICE": str(ROOT), "SLUICE_BROKER": f"127.0.0.1:{self.node.native_port}",
+        clone = self.scratch / "clone"  # the page names build/release
+        (clone / "build").mkdir(parents=True)
+        (clone / "build/release").symlink_to(programs)
+        (clone / "client").symlink_to(ROOT / "client")
+        variables = {**os.environ, "SLUICE": str(clone), "SLUICE_BROKER": f"127.0.0.1:{self.node.native_port}",
                      "PATH": f"{programs}:{os.environ['PATH']}"}
         done = subprocess.run(["bash", "-ec", script], cwd=self.scratch, env=variables, capture_output=True, text=True, timeout=300)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
@@ -29,8 +33,6 @@ class FirstService(CliTest):
 
     def test_every_order_gets_an_invoice(self):
         programs = pathlib.Path(os.environ["SLUICED"]).resolve().parent
-        if programs != (ROOT / "build/release").resolve():
-            self.skipTest("the page links with the libraries of build/release")
         self.topic("orders.placed", "--partitions", "3")
         variables = self.follow_page(programs)
         orders = 0

@@ -1,5 +1,6 @@
 """The runner of these tests: what it picks and prints, how it ends, and that its caller has no influence on a test."""
 import contextlib
+import json
 import locale
 import os
 import pathlib
@@ -133,13 +134,37 @@ class Runs(BrokerTest):
                 def test(self): meet("b", "a")""")
         self.write("test_bounds_sample", """
             class C(unittest.TestCase):
+                cores = float("inf")
                 def test(self): pass""")
         status, lines = self.ended(os.environ["SLUICED"], ".C.", ".A.", ".B.")
         self.assertEqual((status, lines[3:]), (0, ["ok      test_bounds_sample.C.test", "3 passed, 0 failed"]), lines)
-        self.assertEqual(self.ended("--list", "--part", "shared"), (0, ["test_sample.A.test", "test_sample.B.test"]))
-        self.assertEqual(self.ended("--list", "--part", "alone"), (0, ["test_bounds_sample.C.test"]))
-        self.assertEqual(self.ended(os.environ["SLUICED"], "--part", "alone", ".A."), (0, ["running 0 tests", "0 passed, 0 failed"]))
+        self.assertEqual(self.ended("--list", "--tier", "rest"), (0, ["test_sample.A.test", "test_sample.B.test"]))
+        self.assertEqual(self.ended("--list", "--tier", "bounds"), (0, ["test_bounds_sample.C.test"]))
+        self.assertEqual(self.ended(os.environ["SLUICED"], "--tier", "bounds", ".A."), (0, ["running 0 tests", "0 passed, 0 failed"]))
         self.assertEqual(self.ended("--list", ".A.", "typo"), (2, ["run_all: no test matches 'typo'; `run_all --list` shows all tests"]))
+
+    def test_a_class_waits_for_the_cores_that_it_declares(self):
+        self.write("test_sample", """
+            class A(unittest.TestCase):
+                cores = 1
+                def test(self):
+                    with open("lock", "w") as lock:
+                        __import__("fcntl").flock(lock, 6)  # exclusive, and without a wait
+                        subprocess.run([os.environ["SLUICED"], "--help"], stdout=subprocess.DEVNULL, check=True)
+            class B(A): pass
+            class C(A): pass""")
+        status, lines = self.ended(os.environ["SLUICED"])
+        self.assertEqual((status, lines[-1]), (0, "3 passed, 0 failed"), lines)
+
+    def test_a_test_program_shows_its_skips_and_its_failure(self):
+        said = "a.cc:1: Skipped\\nno IPv6\\n[  SKIPPED ] Tcp.Six (0 ms)\\n"
+        (self.scratch / "units").write_text(json.dumps([
+            {"name": name, "command": ["sh", "-c", script], "directory": ".", "environment": {"WHY": "on purpose"}, "cores": 1, "cost": 0, "limit_s": 60}
+            for name, script in (("net", f"printf '{said}'"), ("log", "echo $WHY; exit 3"))]))
+        status, lines = self.ended(os.environ["SLUICED"], "--tier", "none", "--unit-tests", "units")
+        self.assertEqual((status, lines[-2:]), (1, ["failed: unit.log", "1 passed, 1 failed"]), lines)
+        for line in ("skipped unit.net:Tcp.Six: no IPv6", "ok      unit.net", "on purpose"):
+            self.assertIn(line, lines)
 
     def test_a_signal_leaves_no_process_and_no_data_behind(self):
         self.write("test_sample", """

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 # mypy: disallow-untyped-defs
-"""Fails on a source or a header that does not compile without the others of its folder: check_alone.py BUILD [SECONDS]
+"""Fails on a source or a header that does not compile without the others of its folder: check_alone.py BUILD [COUNT]
 
-A build with units and precompiled headers does not see that a file lacks an include. What changed last is checked first. After SECONDS no check
-begins, and the last line says how many files were left out. BUILD must have the generated headers. A header is checked with its
+A build with units and precompiled headers does not see that a file lacks an include. With COUNT, only so many files are
+checked: those that changed last. BUILD must have the generated headers. A header is checked with its
 source if the source includes it first.
 """
 import os
@@ -11,7 +11,6 @@ import pathlib
 import re
 import subprocess
 import sys
-import time
 from concurrent.futures import ThreadPoolExecutor
 
 from check_structure import PUBLIC, ROOT, sources
@@ -34,22 +33,19 @@ def latest_first(paths: list[str]) -> list[str]:
 
 def main() -> int:
     build = sys.argv[1]
-    end = time.monotonic() + float(sys.argv[2]) if len(sys.argv) > 2 else float("inf")
+    count = int(sys.argv[2]) if len(sys.argv) > 2 else None
     with_source = {first_include(path) for path in sources() if path.endswith(".cc")}
     chosen = latest_first([path for path in sources() if not path.endswith(".c") and path.removeprefix(PUBLIC) not in with_source])
 
-    def check(path: str) -> str | None:
-        """What the compiler said, or None if there was no time left."""
-        if time.monotonic() > end:
-            return None
+    def check(path: str) -> str:
         done = subprocess.run(["clang++-19", *FLAGS, "-I", build, os.path.join(ROOT, path)], capture_output=True, text=True)
         return "" if done.returncode == 0 else f"{path} does not compile alone:\n{done.stderr}"
 
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        said = list(pool.map(check, chosen))
+        said = list(pool.map(check, chosen[:count]))
     problems = [text for text in said if text]
     print(*problems, sep="\n", end="", file=sys.stderr)
-    print(f"alone: {len(said) - said.count(None)} of {len(said)} files checked, {len(problems)} problems")
+    print(f"alone: {len(said)} of {len(chosen)} files checked, {len(problems)} problems")
     return 1 if problems else 0
 
 

@@ -45,7 +45,7 @@ LEVEL = {folder: level for level, folders in enumerate(ORDER) for folder in fold
 PARTS = {
     "client/agent": [["process"], ["capture", "xds"], ["mesh"], ["supervisor"]],
     "broker/service": [["cluster", "requests"], ["balance", "records", "tables"], ["access", "locks", "nodes", "registry", "topics"],
-                       ["groups", "subscriptions"], ["spool", "transactions"], ["work"], ["jobs"], ["queues"], ["shard_services"], ["search"], ["console"]],
+                       ["groups", "subscriptions"], ["spool", "transactions"], ["work"], ["jobs"], ["queues"], ["shard_services"], ["shard_services_paths"], ["search"], ["console"]],
     "client/cli": [["base"], ["verbs"], ["bench", "config", "groups", "key_value", "locks", "owners", "records", "telemetry"],
                    ["objects", "queues", "services", "traces"], ["auth", "images", "logs", "mesh", "rollout", "run", "topics"],
                    ["gateway"], ["backup", "cluster"], ["apply"], ["sandbox"], ["completion"], ["table", "main"]],

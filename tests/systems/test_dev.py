@@ -12,10 +12,12 @@ DEV = pathlib.Path(__file__).resolve().parents[2] / "dev"
 CMAKE = """#!/bin/sh
 echo "$1" >>calls
 echo "$@" >last-call
+[ "$1" != --preset ] || echo "$@" >configured
 [ "$1" != "$BREAK" ] || { echo "a message of the tool"; exit 1; }
 [ "$1" = --preset ] || { echo "$NINJA_STATUS"; seq -f "[%g/100] Building" 100; exit 0; }
 mkdir -p "build/$2"
-echo "CMAKE_HOME_DIRECTORY:INTERNAL=$PWD" >"build/$2/CMakeCache.txt"
+[ -e "build/$2/CMakeCache.txt" ] || echo "CMAKE_HOME_DIRECTORY:INTERNAL=$PWD" >"build/$2/CMakeCache.txt"
+printf '%s\\n' "$@" | sed -n 's/^-D\\(.*\\)=/\\1:BOOL=/p' >>"build/$2/CMakeCache.txt"
 touch "build/$2/build.ninja"
 """
 
@@ -28,7 +30,9 @@ class DevTest(unittest.TestCase):
         self.checkout = self.scratch / "checkout"
         (self.checkout / "scripts").mkdir(parents=True)
         shutil.copy(DEV, self.checkout)
-        for path, text in ((self.scratch / "cmake", CMAKE), (self.checkout / "scripts" / "setup", "#!/bin/sh\n"),
+        for name in ("build_progress", "progress.py"):
+            shutil.copy(DEV.parent / "scripts" / name, self.checkout / "scripts")
+        for path, text in ((self.scratch / "cmake", CMAKE), (self.checkout / "scripts" / "setup", '#!/bin/sh\necho "$@" >>installed\n'),
                            (self.checkout / "scripts" / "run-gateway", '#!/bin/sh\necho both "$@"\n'),
                            (self.checkout / "scripts" / "run-broker", '#!/bin/sh\necho "$@"\n')):
             path.write_text(text)
@@ -37,7 +41,7 @@ class DevTest(unittest.TestCase):
     def build(self, checkout):
         """Returns the arguments that `./dev build` gave to cmake."""
         (checkout / "calls").unlink(missing_ok=True)
-        subprocess.run([checkout / "dev", "build"], check=True, timeout=60,
+        subprocess.run([checkout / "dev", "build"], check=True, capture_output=True, timeout=60,
                        env={**os.environ, "PATH": f"{self.scratch}:{os.environ['PATH']}"})
         return (checkout / "calls").read_text().split()
 
@@ -52,7 +56,7 @@ class DevTest(unittest.TestCase):
         os.write(writing, b"end\n")
         with open(reading) as terminal:
             shown = "".join(iter(terminal.readline, "end\n"))
-        self.assertRegex(shown, r"(?s)%f/%t.*\n./dev run: built sluiced and sluice in \d+ s\n$")
+        self.assertRegex(shown, r"(?s)step 50 of 100 after \d+ s, about \d+ s to go.*./dev run: built sluiced and sluice in \d+ s\n$")
 
     def test_run_shows_its_progress_in_a_log(self):
         steps = re.findall(r"run: step (\d+) of 100 after", self.run_broker().stderr)
@@ -70,6 +74,13 @@ class DevTest(unittest.TestCase):
         self.assertNotIn("sluice-gateway", (self.checkout / "last-call").read_text())
         self.assertEqual(self.run_broker("--gateway", "--", "--reuse-port").stdout, "both build/release/sluiced --shards 1 -- --reuse-port\n")
         self.assertIn("sluice-gateway", (self.checkout / "last-call").read_text())
+
+    def test_run_installs_and_configures_only_what_it_needs(self):
+        self.run_broker()
+        self.assertEqual((self.checkout / "installed").read_text(), "build libraries\n")
+        self.assertEqual((self.checkout / "configured").read_text(), "--preset release -DSLUICE_GATEWAY=OFF -DSLUICE_TESTS=OFF -DSLUICE_BENCH=OFF\n")
+        self.run_broker("--gateway")
+        self.assertIn("-DSLUICE_GATEWAY=ON", (self.checkout / "configured").read_text())
 
     def test_configures_once(self):
         self.assertEqual(self.build(self.checkout), ["--preset", "--build"])

@@ -1,4 +1,4 @@
-"""The stages of ./dev release. The test uses copies of the scripts, and programs that only record their calls."""
+"""The stages of ./dev release and of CI. The test uses copies of the scripts, and programs that only record their calls."""
 import os
 import pathlib
 import shutil
@@ -9,27 +9,62 @@ import unittest
 SCRIPTS = pathlib.Path(__file__).resolve().parents[2] / "scripts"
 RECORDER = """#!/bin/sh
 echo "$0 $*" >>calls
+echo "$SAY"
 [ "$0 $*" != "$BREAK" ]
 """
 
 
 class Release(unittest.TestCase):
-    def release(self, *stages, broken=""):
+    def setUp(self):
+        self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        files = dict.fromkeys(("dev", "scripts/setup", "scripts/debian13", "tests/install/container", "tests/install/first_hour"), RECORDER)
+        files |= {".gitignore": "calls\n", ".ci/passed": "", ".ci/skips": "# a comment\n\n^skipped .*: it is slow$\n", "web/page": "", "log/file": ""}
+        for name, text in files.items():
+            (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.root / name).write_text(text)
+            (self.root / name).chmod(0o755)
+        for name in ("release", "stages.sh"):
+            shutil.copy(SCRIPTS / name, self.root / "scripts")
+        for words in ("init -q", "add .", "-c user.name=test -c user.email=test@localhost commit -q --no-gpg-sign -m first"):
+            self.git(words)
+
+    def git(self, words):
+        return subprocess.run(["git", *words.split()], cwd=self.root, check=True, capture_output=True, text=True).stdout.strip()
+
+    def run_script(self, *command, broken="", said=""):
         """Returns the exit status."""
-        with tempfile.TemporaryDirectory() as scratch:
-            root = pathlib.Path(scratch)
-            for name in ("dev", "scripts/setup", "scripts/debian13", "tests/install/container", "tests/install/first_hour"):
-                (root / name).parent.mkdir(parents=True, exist_ok=True)
-                (root / name).write_text(RECORDER)
-                (root / name).chmod(0o755)
-            for name in ("release", "stages.sh"):
-                shutil.copy(SCRIPTS / name, root / "scripts")
-            (root / "calls").touch()
-            done = subprocess.run([root / "scripts" / "release", *stages], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                                  env={**os.environ, "BREAK": broken})
-            self.calls = [call for call in (root / "calls").read_text().splitlines() if not call.startswith("scripts/setup")]
-        self.last_line = done.stdout.splitlines()[-1]
+        (self.root / "calls").write_text("")
+        done = subprocess.run(command, cwd=self.root, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                              env={"PATH": os.environ["PATH"], "BREAK": broken, "SAY": said})
+        self.calls = [call for call in (self.root / "calls").read_text().splitlines() if not call.startswith("scripts/setup")]
+        self.output, self.last_line = done.stdout, done.stdout.splitlines()[-1]
         return done.returncode
+
+    def release(self, *stages, **how):
+        return self.run_script("scripts/release", *stages, **how)
+
+    def test_a_skip_fails_its_stage_unless_it_is_listed(self):
+        self.assertEqual(self.release("docs", said="skipped test_a: it is slow"), 0)
+        self.assertEqual(self.release("docs", said="skipped java: mvn is missing"), 1)
+        self.assertIn("does not list: skipped java: mvn is missing", self.output)
+
+    def test_the_status_names_the_commit_of_each_stage_that_has_passed_on_a_clean_tree(self):
+        self.release("docs", "fuzz", broken="./dev fuzz 10")
+        (self.root / "web/page").write_text("changed")
+        self.release("tidy")
+        self.release("status")
+        self.assertRegex(self.output, f"(?s)docs +{self.git('rev-parse --short=12 HEAD')}, 0 commits ago.*tidy +never.*fuzz +never")
+
+    def test_the_hash_of_the_commit_chooses_further_seeds(self):
+        self.release("seeds")
+        self.assertEqual(self.calls, ["./dev sim 500", f"./dev sim 50 --first {1000 + int(self.git('rev-parse HEAD')[:8], 16)}"])
+
+    def test_ci_runs_the_stages_of_changed_folders_and_names_the_others(self):
+        (self.root / "table").write_text("# name | command | folders\nbrowser | ./dev test console | dev web\nfaults  | ./dev faults 1 | log\n")
+        (self.root / "web/page").write_text("changed")
+        self.assertEqual(self.run_script("bash", "-ec", ". scripts/stages.sh; chosen_stages table HEAD; end_of_stages"), 0)
+        self.assertEqual(self.calls, ["./dev test console"])
+        self.assertIn("left out  faults", self.output)
 
     def test_a_failed_stage_is_named_and_the_later_ones_still_run(self):
         self.assertEqual(self.release(broken="./dev test released"), 1)
@@ -41,7 +76,7 @@ class Release(unittest.TestCase):
         self.assertRegex(self.last_line, "the rest of the builds$")
 
     def test_a_named_stage_runs_alone(self):
-        self.assertEqual(self.release("docs"), 0)
+        self.assertEqual(self.release("docs"), 0, self.output)
         self.assertEqual(self.calls, ["./dev docs"])
         self.assertRegex(self.last_line, "^=== all passed")
 

@@ -39,7 +39,7 @@ class SetupTest(unittest.TestCase):
 
     def setup_script(self, raft="", origin="Debian", bad_key="", missing=""):
         targets = f"{CODENAME}-security|{origin}|http://security.example\n{CODENAME}|{origin}|http://mirror.example/debian"
-        return subprocess.run([SETUP, "build"], capture_output=True, text=True, timeout=60, stdin=subprocess.DEVNULL,
+        return subprocess.run([SETUP, "build", "gateway"], capture_output=True, text=True, timeout=60, stdin=subprocess.DEVNULL,
                               env={"PATH": f"{self.scratch}/bin:/usr/bin:/bin", "SOURCES": str(self.sources), "RAFT": raft,
                                    "TARGETS": targets, "BAD_KEY": bad_key, "MISSING": missing})
 

@@ -57,16 +57,22 @@ class Units(unittest.TestCase):
         return subprocess.run(["cmake", "-S", root, "-B", self.build, "-G", "Ninja", "-DCMAKE_CXX_COMPILER=clang++-19"],
                               capture_output=True, text=True)
 
-    def test_folders_and_named_files_are_units_and_the_fastest_copy_of_a_function_is_linked(self):
+    def test_named_files_and_the_rest_are_units_and_the_fastest_copy_of_a_function_is_linked(self):
         configured = self.configure()
         self.assertEqual(configured.returncode, 0, configured.stderr)
         units = set()
         for unit in json.loads((self.build / "compile_commands.json").read_text()):
             files = [pathlib.Path(line.split('"')[1]).stem for line in pathlib.Path(unit["file"]).read_text().splitlines() if '"' in line]
             units.add((" ".join(sorted(files)), [word for word in unit["command"].split() if word.startswith("-O")][-1]))
-        self.assertEqual(units, {("hot", "-O2"), ("chilly cold", "-Oz"), ("other", "-O2"), ("high", "-Oz"), ("main", "-O0")})
+        self.assertEqual(units, {("hot other", "-O2"), ("chilly cold", "-Oz"), ("high", "-Oz"), ("main", "-O0")})
         subprocess.run(["cmake", "--build", self.build], check=True, stdout=subprocess.DEVNULL)
         self.assertEqual(subprocess.run([self.build / "program"], capture_output=True, text=True).stdout, "fast small plain")
+
+    def test_the_quick_build_optimises_only_the_fast_units(self):
+        configured = self.configure(**{"CMakeLists.txt": PROJECT.replace("set(SLUICE_LEVELS ON)", "set(SLUICE_LEVELS ON)\nset(SLUICE_QUICK ON)")})
+        self.assertEqual(configured.returncode, 0, configured.stderr)
+        subprocess.run(["cmake", "--build", self.build], check=True, stdout=subprocess.DEVNULL)
+        self.assertEqual(subprocess.run([self.build / "program"], capture_output=True, text=True).stdout, "fast plain plain")
 
     def test_a_unit_that_names_a_missing_file_is_an_error(self):
         configured = self.configure(**{"low/CMakeLists.txt": "sluice_library(sluice_low PCH none FAST renamed.cc)\n"})

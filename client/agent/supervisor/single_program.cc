@@ -4,6 +4,7 @@
 #include "client/agent/setting_variables.h"
 #include "client/agent/supervisor/program_telemetry.h"
 #include "client/agent/supervisor/settings_watch.h"
+#include "protocol/base/patience.h"
 
 namespace sluice::agent {
 namespace {
@@ -168,9 +169,9 @@ int run_single_program(const Notes& notes, const RunOptions& given, const Client
   }
   if (mesh != nullptr) mesh->stop();
   // Callers must turn away at once, so the instance leaves while its last lines are under way.
-  const auto end = std::chrono::steady_clock::now() + kLastWordsOfRun;
+  const auto end = std::chrono::steady_clock::now() + with_patience(kLastWordsOfRun);
   if (given.logs) registration.close();
-  telemetry.flush(kLastWordsOfRun);
+  telemetry.flush(with_patience(kLastWordsOfRun));
   client.close(std::max(milliseconds(100), std::chrono::ceil<milliseconds>(end - std::chrono::steady_clock::now())));
   child.finish();
   return status;

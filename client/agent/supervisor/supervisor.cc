@@ -12,6 +12,7 @@
 #include "client/agent/supervisor/backlog_watch.h"
 #include "client/agent/supervisor/copy_settings.h"
 #include "client/agent/supervisor/supervisor_signals.h"
+#include "protocol/base/patience.h"
 
 namespace sluice::agent {
 namespace {
@@ -184,7 +185,7 @@ void CopySupervisor::stop_all(std::function<int()> complaint) {
 }
 
 void CopySupervisor::close() {
-  const auto end = Clock::now() + kLastWordsOfRun;
+  const auto end = Clock::now() + with_patience(kLastWordsOfRun);
   for (ProgramCopy& copy : copies_) copy.flush_log(std::chrono::ceil<std::chrono::milliseconds>(end - Clock::now()));
   context_.client.close(kLastWordsOfRun);
   copies_.clear();

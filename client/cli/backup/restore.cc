@@ -182,15 +182,13 @@ void warn_of_old(const Session& session, const BackupCheck& found) {
 
 // ---- The restore ----
 
-using State = RestoreState;
-
-int finish(const Session& session, const RestoreOptions& given, const Backup& backup, const std::vector<State>& states,
-           bool interrupted) {
+int finish(const Session& session, const RestoreOptions& given, const Backup& backup,
+           const std::vector<RestoreState>& states, bool interrupted) {
   constexpr const char* kNames[] = {"not_begun", "unfinished", "restored"};
   std::vector<std::string> unfinished;
   for (std::size_t at = 0; at < states.size(); ++at)
-    if (states[at] == State::unfinished) unfinished.push_back(backup.topics[at].name);
-  const auto whole = static_cast<std::uint64_t>(std::ranges::count(states, State::restored));
+    if (states[at] == RestoreState::unfinished) unfinished.push_back(backup.topics[at].name);
+  const auto whole = static_cast<std::uint64_t>(std::ranges::count(states, RestoreState::restored));
   const bool all = whole == states.size();
   if (!all) {
     const std::string then = fmt::format("`sluice restore {} --skip-existing`", path_text(given.directory));
@@ -212,8 +210,8 @@ int finish(const Session& session, const RestoreOptions& given, const Backup& ba
                                    other_parts_text(backup)));
 }
 
-std::vector<State> restore_all(Session& session, const RestoreOptions& given, const Backup& backup, Crew& crew,
-                               std::vector<Problem>& problems) {
+std::vector<RestoreState> restore_all(Session& session, const RestoreOptions& given, const Backup& backup, Crew& crew,
+                                      std::vector<Problem>& problems) {
   // A client that publishes checks all topics that it ever used
   // whenever a topic is created. So each client gets only a few.
   constexpr std::size_t kTopicsOfClient = 32, kLeastClients = 8;
@@ -226,7 +224,7 @@ std::vector<State> restore_all(Session& session, const RestoreOptions& given, co
   }
   std::ranges::sort(order, std::greater(), [&](std::size_t at) { return backup.topics[at].records(); });
   const std::size_t clients = std::min(order.size(), std::max(kLeastClients, order.size() / kTopicsOfClient));
-  std::vector<State> states(backup.topics.size());
+  std::vector<RestoreState> states(backup.topics.size());
   std::mutex mutex;
   crew.run(clients, [&](std::size_t first) {
     std::unique_lock lock(mutex);
@@ -317,12 +315,12 @@ int restore(Session& session, const RestoreOptions& given) {
   Progress progress(session.terminal.err, "restored");
   Crew crew(interrupt, progress);
   std::vector<Problem> problems;
-  const std::vector<State> states = restore_all(session, given, backup, crew, problems);
+  const std::vector<RestoreState> states = restore_all(session, given, backup, crew, problems);
   progress.clear();
   for (const Problem& problem : problems) (void)session.complain(problem.what, problem.next);
   std::set<std::string> restored;
   for (std::size_t at = 0; at < states.size(); ++at)
-    if (states[at] == State::restored) restored.insert(backup.topics[at].name);
+    if (states[at] == RestoreState::restored) restored.insert(backup.topics[at].name);
   for (const BackupTopic& topic : backup.topics)
     if (restored.contains(topic.name)) restore_schemas(session, admin, topic);
   const bool has_groups = restore_groups(session, admin, backup, restored);

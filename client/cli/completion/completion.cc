@@ -13,13 +13,15 @@
 #include "client/cli/images/stored_names.h"
 #include "client/cli/verbs.h"
 #include "client/gateway/definitions/names.h"
+#include "protocol/base/patience.h"
 #include "protocol/base/shell_word.h"
 
 namespace sluice::cli {
 namespace {
 
 /// A person is waiting for the completion.
-constexpr auto kPatience = std::chrono::milliseconds(400);
+std::chrono::milliseconds patience() { return with_patience(std::chrono::milliseconds(400)); }
+
 constexpr std::size_t kMostCandidates = 1000;
 
 constexpr std::string_view kBash = R"(# sluice: completion for bash.
@@ -112,8 +114,8 @@ std::optional<Client> broker_now(const Names::Flags& flags) {
   if (!broker) return std::nullopt;
   auto client = Client::connect({.brokers = broker->addresses,
                                  .name = "sluice completion",
-                                 .timeout = kPatience,
-                                 .connect_timeout = kPatience,
+                                 .timeout = patience(),
+                                 .connect_timeout = patience(),
                                  .wait_for_broker = false,
                                  .log = [](LogLevel, std::string_view) {}})
                     .get();
@@ -124,7 +126,7 @@ std::optional<Client> broker_now(const Names::Flags& flags) {
 std::vector<std::string> topics_now(const Names::Flags& flags) {
   const auto client = broker_now(flags);
   if (!client) return {};
-  auto topics = client->admin().list_topics({}, kPatience).get();
+  auto topics = client->admin().list_topics({}, patience()).get();
   std::vector<std::string> names;
   if (topics)
     for (const TopicInfo& topic : *topics) names.push_back(topic.name);
@@ -134,7 +136,7 @@ std::vector<std::string> topics_now(const Names::Flags& flags) {
 std::vector<std::string> groups_now(const Names::Flags& flags) {
   const auto client = broker_now(flags);
   if (!client) return {};
-  auto groups = client->admin().list_groups(kPatience).get();
+  auto groups = client->admin().list_groups(patience()).get();
   std::vector<std::string> names;
   if (groups)
     for (const GroupInfo& group : *groups) names.push_back(group.name);
@@ -144,7 +146,7 @@ std::vector<std::string> groups_now(const Names::Flags& flags) {
 std::vector<std::string> queues_now(const Names::Flags& flags) {
   const auto client = broker_now(flags);
   if (!client) return {};
-  auto queues = client->admin().list_queues({}, kPatience).get();
+  auto queues = client->admin().list_queues({}, patience()).get();
   std::vector<std::string> names;
   if (queues)
     for (const auto& queue : *queues)
@@ -155,7 +157,7 @@ std::vector<std::string> queues_now(const Names::Flags& flags) {
 std::vector<std::string> users_now(const Names::Flags& flags) {
   const auto client = broker_now(flags);
   if (!client) return {};
-  const auto rows = AuthTable(*client, kPatience).read({std::string(broker::auth_key::kUsers)});
+  const auto rows = AuthTable(*client, patience()).read({std::string(broker::auth_key::kUsers)});
   std::vector<std::string> names;
   if (rows)
     for (const auto& [name, user] : rows->users) names.push_back(name);
@@ -169,7 +171,7 @@ std::vector<std::string> gateway_items_now(const Names::Flags& flags, std::strin
   for (const auto& [name, value] : flags)
     if (name == "--name") of_set.set = value;
   const std::string prefix = (of_set.*keys_of)();
-  const auto keys = client->admin().read_config({prefix}, kPatience).get();
+  const auto keys = client->admin().read_config({prefix}, patience()).get();
   std::vector<std::string> names;
   if (keys)
     for (const ConfigEntry& entry : keys->entries)

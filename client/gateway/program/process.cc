@@ -6,6 +6,7 @@
 #include "client/gateway/program/kept_usage.h"
 #include "client/gateway/program/metrics_page.h"
 #include "client/gateway/registry/failure.h"
+#include "protocol/base/patience.h"
 #include "protocol/transport/net/tcp.h"
 #include "protocol/transport/process/service_manager.h"
 
@@ -189,7 +190,7 @@ void Process::step_towards_end() {
   } else if (state_ == State::winding_down && (is_over || (server_.connections() == 0 && !gateway.is_posting()))) {
     server_.close();
     gateway.finish();
-    enter(State::finishing, std::chrono::seconds(2));
+    enter(State::finishing, with_patience(std::chrono::seconds(2)));
   } else if (state_ == State::finishing && (is_over || gateway.is_settled())) {
     if (!gateway.is_settled()) log_warn("the broker has not taken the last access records or outcomes of webhooks");
     loop_->events.stop();

@@ -11,6 +11,7 @@
 #include "client/gateway/targets/targets.h"
 #include "client/gateway/visits/cors.h"
 #include "client/gateway/visits/passed_fields.h"
+#include "protocol/base/patience.h"
 #include "protocol/base/words.h"
 #include "protocol/transport/web/wire.h"
 
@@ -42,7 +43,7 @@ class Forwarding final : public web::Task, web::Call::Events, MeshIdentity::Wait
   void start() {
     if (backend_.is_ready()) return choose();
     backend_.service()
-        .ready(std::chrono::seconds(2))
+        .ready(with_patience(std::chrono::seconds(2)))
         .then(visit_.desk.context.on_loop(life_, [this](const Result<void>& listed) {
           backend_.is_ready() ? choose() : lack_instance(listed.error_or({}));
         }));

@@ -1,4 +1,5 @@
 # The command line checks URLs and fields, and links no more of HTTP.
 sluice_library(sluice_web_text LEVEL fast FILES fields.cc url.cc DEPENDS sluice_base PRIVATE PkgConfig::URIPARSER)
 # The broker only reads requests and fetches keys. So the server is a unit of its own, which the broker does not link.
-sluice_library(sluice_web LEVEL fast EXCLUDE fields.cc url.cc DEPENDS sluice_web_text sluice_net PRIVATE sluice_llhttp PkgConfig::NGHTTP2)
+sluice_library(sluice_web LEVEL fast EXCLUDE fields.cc url.cc DEPENDS sluice_web_text sluice_net PRIVATE sluice_llhttp PkgConfig::NGHTTP2
+  FAST server)

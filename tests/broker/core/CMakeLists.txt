@@ -1,2 +1,2 @@
 find_package(rapidcheck REQUIRED)
-sluice_test(core_test DEPENDS sluice_core rapidcheck)
+sluice_test(core_test FILES . balance groups transactions DEPENDS sluice_core rapidcheck)

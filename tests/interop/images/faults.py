@@ -17,6 +17,7 @@ from images import kinds, tools
 from images.programs import suite_program
 from images.site import GuardedSite
 from registries import closing, digest_of, expect
+from workers import ALL_CORES
 
 LIMIT_S = 240
 NODE = {"kafka.advertise": "127.0.0.1", "tls.names": "127.0.0.1", "cluster.hand_back_ms": "200", "loop.spin_us": "0"}
@@ -152,7 +153,7 @@ class QuickKill(Cluster):
 
 
 class Kills(Cluster):
-    runs_alone = True
+    cores = ALL_CORES
 
     def test_all_clients_go_on_without_the_first_node(self) -> None:
         self.survive(self.brokers[0], tools.ALL)

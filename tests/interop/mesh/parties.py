@@ -7,6 +7,7 @@ from cli import LIMIT_S
 from mesh.programs import go_peer, java_peer
 from mesh.site import EnvoyTest, GrpcTest
 from meshes import listens
+from workers import ALL_CORES
 
 HTTP, GRPC = "HTTP/1.1", "gRPC"
 
@@ -152,7 +153,7 @@ class FewParties(GrpcTest):
 class AllParties(FewParties, EnvoyTest):
     """They fill two cores."""
 
-    runs_alone = True
+    cores = ALL_CORES
     needs = [*EnvoyTest.needs, java_peer, go_peer]
     services, callers = list(SERVERS), list(CALLERS)
 

@@ -111,8 +111,6 @@ class SlowConnections(BoundsTest):
 
 
 class LimitOfOpenFiles(BrokerTest):
-    runs_alone = False
-
     def limited(self, soft, hard, **options):
         node = self.broker(start=False, **options)
         command = node.command

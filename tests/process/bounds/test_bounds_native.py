@@ -5,6 +5,7 @@ import time
 import wire
 from bounds import FULL, NOISE, BoundsTest, MemoryWatch, scaled
 from native_client import Messages, NativeClient, NativeError, Subscriber
+from workers import ALL_CORES, USUAL_CORES
 
 AT = Messages.Position
 BATCH = 300_000
@@ -86,7 +87,7 @@ class LongQuestions(Native):
 
 
 class SlowResponders(Native):
-    runs_alone = FULL  # at the small size it mostly waits for time-outs
+    cores = ALL_CORES if FULL else USUAL_CORES  # at the small size it mostly waits for time-outs
 
     def test_responders_that_read_nothing(self):
         servers = [self.lazy() for _ in range(scaled(200, 40))]

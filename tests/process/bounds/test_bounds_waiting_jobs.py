@@ -14,6 +14,7 @@ from broker import BrokerTest, wait_until
 from cluster_site import preload_faults, write_faults
 from native_client import Messages, NativeClient, batches
 from witness import percentile
+from workers import ALL_CORES
 
 JOBS = scaled(10_000_000, 30_000)
 DUE_A_MS = scaled(5, 1)
@@ -28,6 +29,8 @@ def rank_of(offset):
 
 
 class WaitingJobs(BrokerTest):
+    cores = ALL_CORES
+
     def setUp(self):
         super().setUp()
         self.node = self.broker(start=False, settings={"memory.budget_bytes": "64MiB"})

@@ -16,7 +16,8 @@ def beside(*parts):
 
 
 class Completion(CliTest):
-    runs_alone = True  # the completion gives a broker only 400 ms to answer
+    def environment(self, **more):
+        return super().environment(SLUICE_TEST_PATIENCE="50", **more)  # a person waits only 400 ms for the broker
 
     def setUp(self):
         super().setUp()

@@ -38,8 +38,6 @@ class LogsTest(GatewayTest):
 
 
 class Capture(LogsTest):
-    runs_alone = True  # a broker gets only 2 s to take the last lines of a program
-
     def test_the_last_lines_of_a_crash_are_there(self):
         script = "ulimit -c 0; tail -f /dev/null & seq 20000; printf 'last words' >&2; kill -SEGV $$"
         done = self.run_cli(*logged("Orders", script, "--id", "a", "--version", "1.2"))
@@ -150,8 +148,6 @@ class Reading(LogsTest):
 
 
 class Rights(GuardedGatewayTest, LogsTest):
-    runs_alone = True  # a broker gets only 2 s to take the last lines of a program
-
     def test_a_service_writes_its_own_topic_and_a_reader_sees_only_what_it_may(self):
         self.user("orders --serve orders --serve billing --produce otlp_logs.orders")
         self.user("reader --consume otlp_logs.orders --monitor")

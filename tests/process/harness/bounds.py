@@ -27,6 +27,7 @@ import clients
 from broker import BrokerTest
 import wire
 from witness import Witness, percentile
+from workers import ALL_CORES
 
 MIB = 1 << 20
 NOISE = random.Random(1).randbytes(MIB)
@@ -127,6 +128,8 @@ class Crowd:
 
 
 class BoundsTest(BrokerTest):
+    cores = ALL_CORES
+
     budget_mib = 64
     settings = {}
     apart = False  # whether the broker has its own core

@@ -32,6 +32,8 @@ SMALL = {
     "journal.capacity_bytes": "64MiB",
     "disk.reserve_bytes": "1MiB",
 }
+# A broker that spins would take the cores of the tests beside it. The benchmarks keep the default.
+STILL = {} if os.environ.get("SLUICE_BOUNDS") == "full" else {"loop.spin_us": "0"}
 
 
 def wait_until(condition, what, limit_s=30.0, pause_s=0.02):
@@ -98,7 +100,7 @@ class Broker:
         self.data = self.directory / "data"
         self.log_path = self.directory / "stderr"
         self.flags, self.shards, self.io_engine, self.cpus = flags, shards, io_engine, cpus
-        self.settings = SMALL | (settings or {})
+        self.settings = SMALL | STILL | (settings or {})
         self.program = os.environ["SLUICED"]
         self.port = 0
         self.native_port = 0

@@ -47,7 +47,7 @@ class CliTest(BrokerTest):
         self.config = self.scratch / "config"
 
     def environment(self, **more):
-        kept = {name: os.environ[name] for name in ("PATH", "LD_LIBRARY_PATH") if name in os.environ}
+        kept = {name: os.environ[name] for name in ("PATH", "LD_LIBRARY_PATH", "SLUICE_TEST_PATIENCE") if name in os.environ}
         return kept | {"HOME": str(self.scratch), "XDG_CONFIG_HOME": str(self.config), "TERM": "xterm", "LC_ALL": "C.UTF-8",
                        "SLUICE_BROKER": f"127.0.0.1:{self.node.native_port}"} | more
 

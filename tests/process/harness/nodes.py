@@ -42,6 +42,7 @@ class NodesTest(CliTest):
     """`self.node` is the node at which commands are given, unless they name another one."""
 
     SETTINGS = {}
+    cores = 1
 
     def setUp(self):
         BrokerTest.setUp(self)

@@ -17,7 +17,8 @@ import sys
 
 # These variables say where programs are, or they steer the tests. A new variable of the tests begins with SLUICE_TEST_.
 KEPT = re.compile(r"PATH|LD_LIBRARY_PATH|TMPDIR|[A-Z]+SAN_\w+|LLVM_PROFILE_FILE|SLUICE_(TEST_\w+|BOUNDS|BOUNDS_JSON|EXAMPLES|KEEP_FILES)")
-FIXED = {"LC_ALL": "C.UTF-8", "TZ": "UTC", "TERM": "dumb", "USER": "tester", "PYTHONDONTWRITEBYTECODE": "1"}
+FIXED = {"LC_ALL": "C.UTF-8", "TZ": "UTC", "TERM": "dumb", "USER": "tester", "PYTHONDONTWRITEBYTECODE": "1",
+         "SLUICE_TEST_PATIENCE": "5"}  # protocol/base/patience.h
 UMASK = 0o022
 RESTARTED, OWN_NETWORK = "SLUICE_RUNNER_PID", "SLUICE_RUNNER_OWN_NETWORK"
 NEW_USER, NEW_NETWORK = 0x10000000, 0x40000000

@@ -9,6 +9,7 @@ import contextlib
 import ctypes
 import faulthandler
 import json
+import math
 import os
 import pathlib
 import select
@@ -27,6 +28,12 @@ TEST_LIMIT_S = 1800 if os.environ.get("SLUICE_BOUNDS") == "full" or os.environ.g
 CLEANUP_LIMIT_S = 10
 POLL_S = 0.05
 OK, FAILED, SKIPPED = "ok", "FAILED", "skipped"
+# A class says in its attribute `cores` how many it keeps busy. Most tests wait for half of their time.
+USUAL_CORES, ALL_CORES = 0.5, math.inf
+
+
+def cores_of(test: unittest.TestCase) -> float:
+    return getattr(test, "cores", USUAL_CORES)
 
 
 class Aborted(BaseException):
@@ -38,7 +45,7 @@ class Report(unittest.TestResult):
 
     def __init__(self, pipe: TextIO) -> None:
         super().__init__()
-        self.pipe, self.started = pipe, 0.0
+        self.pipe, self.started, self.limit_s = pipe, 0.0, TEST_LIMIT_S
         self.problems: list[str] = []
         self.skip_reason: str | None = None
 
@@ -49,8 +56,9 @@ class Report(unittest.TestResult):
     def startTest(self, test: unittest.TestCase) -> None:
         super().startTest(test)
         self.started, self.problems, self.skip_reason = time.monotonic(), [], None
-        signal.alarm(TEST_LIMIT_S)
-        faulthandler.dump_traceback_later(TEST_LIMIT_S + 30, exit=True)  # no signal reaches a test that hangs in C
+        self.limit_s = getattr(test, "test_limit_s", TEST_LIMIT_S)
+        signal.alarm(self.limit_s)
+        faulthandler.dump_traceback_later(self.limit_s + 30, exit=True)  # no signal reaches a test that hangs in C
 
     def addError(self, test: unittest.TestCase, err: Any) -> None:
         self.problems.append("".join(traceback.format_exception(*err)))
@@ -80,7 +88,7 @@ class Report(unittest.TestResult):
             self.send(OK, test.id(), took)
 
     def on_alarm(self, *_: object) -> None:
-        raise Aborted(f"the test did not end within {TEST_LIMIT_S} s")
+        raise Aborted(f"the test did not end within {self.limit_s} s")
 
     def on_terminate(self, *_: object) -> None:
         if not self.shouldStop:
@@ -92,7 +100,7 @@ class Worker:
     """The runner's side of one process that runs `tests`."""
 
     def __init__(self, tests: list[unittest.TestCase], own_network: bool) -> None:
-        self.unreported = [test.id() for test in tests]
+        self.unreported, self.cores = [test.id() for test in tests], cores_of(tests[0])
         self.home = tempfile.TemporaryDirectory(prefix="sluice-home-", ignore_cleanup_errors=True)
         self.output, self.printed = tempfile.TemporaryFile("a+b"), 0
         self.pipe, to_runner = os.pipe()
@@ -169,13 +177,15 @@ class Pool:
     def _interrupt(self, number: int, _: object) -> None:
         self.interrupted_by = number
 
-    def run(self, classes: list[list[unittest.TestCase]], at_once: int) -> None:
-        """Starts the classes in their order, and returns when no worker is left."""
+    def run(self, classes: list[list[unittest.TestCase]], cores: float) -> None:
+        """Starts the first class for which enough cores are free, again and again. Returns when no worker is left."""
         waiting = list(classes)
         try:
             while (waiting or self.running) and not self.interrupted_by:
-                while waiting and len(self.running) < at_once:
-                    self.running.append(Worker(waiting.pop(0), self.own_network))
+                for tests in list(waiting):
+                    if not self.running or sum(worker.cores for worker in self.running) + cores_of(tests[0]) <= cores:
+                        waiting.remove(tests)
+                        self.running.append(Worker(tests, self.own_network))
                 select.select([worker.pipe for worker in self.running], [], [], POLL_S)
                 for worker in list(self.running):
                     self._collect(worker)

@@ -10,7 +10,6 @@ namespace {
 
 class ClientSimulation : public sluice::sim::SeededSimulation {
  protected:
-  ClientSimulation() : SeededSimulation("client_sim_test") {}
   void SetUp() override {
     SeededSimulation::SetUp();
     calls_back_.emplace(this);

@@ -11,9 +11,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Nanos kStep = 10ms;
+constexpr Nanos kTurn = 10ms;
 /// It covers the longest pause of a webhook.
-constexpr Nanos kComesRightWithin = 6min;
+constexpr Nanos kSettlesWithin = 6min;
 
 }  // namespace
 
@@ -30,7 +30,7 @@ Premises::Premises(std::uint64_t seed, std::size_t node_count, Nanos begins_at, 
 
 void Premises::shut_down() {
   client = {};
-  scheduler.run_for(kStep);  // the clients close
+  scheduler.run_for(kTurn);  // the clients close
   nodes.clear();
   for (OwnerId owner = scheduler.new_owner(); owner > 0; --owner) scheduler.cancel_owner(owner);
 }
@@ -81,7 +81,7 @@ Client Premises::new_client(std::vector<OwnerId>& owners) {
 
 void Premises::run_for(Nanos time) {
   for (const SteadyTime end = scheduler.now() + time; promises.kept() && scheduler.now() < end;) {
-    scheduler.run_for(kStep);
+    scheduler.run_for(kTurn);
     for (const auto& node : nodes) node->look();
     look_at_programs_();
     each_step();
@@ -89,10 +89,10 @@ void Premises::run_for(Nanos time) {
 }
 
 void Premises::run_until(const std::function<std::string()>& missing) {
-  for (const SteadyTime start = scheduler.now(); promises.kept(); run_for(kStep + (scheduler.now() - start) / 20)) {
+  for (const SteadyTime start = scheduler.now(); promises.kept(); run_for(kTurn + (scheduler.now() - start) / 20)) {
     const std::string what = missing();
     if (what.empty()) return;
-    if (scheduler.now() >= start + kComesRightWithin) promises.broken("it does not come right: " + what);
+    if (scheduler.now() >= start + kSettlesWithin) promises.broken("it does not come right: " + what);
   }
 }
 

@@ -8,9 +8,7 @@
 namespace sluice::broker::sim {
 namespace {
 
-struct ClusterSimulation : sluice::sim::SeededSimulation {
-  ClusterSimulation() : SeededSimulation("cluster_sim_test") {}
-};
+struct ClusterSimulation : sluice::sim::SeededSimulation {};
 
 ClusterWorld world_of(std::uint64_t seed) { return ClusterWorld(seed); }
 

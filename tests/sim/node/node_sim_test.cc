@@ -11,9 +11,7 @@
 namespace sluice::broker::sim {
 namespace {
 
-struct NodeSimulation : sluice::sim::SeededSimulation {
-  NodeSimulation() : SeededSimulation("node_sim_test") {}
-};
+struct NodeSimulation : sluice::sim::SeededSimulation {};
 
 NodeWorld world_of(std::uint64_t seed) { return NodeWorld(seed); }
 NodeWorld transactions_of(std::uint64_t seed) { return NodeWorld(seed, NodeWorld::Clients::transactions); }

@@ -10,9 +10,7 @@
 namespace sluice::broker::sim {
 namespace {
 
-struct NodesSimulation : sluice::sim::SeededSimulation {
-  NodesSimulation() : SeededSimulation("nodes_sim_test") {}
-};
+struct NodesSimulation : sluice::sim::SeededSimulation {};
 
 NodesWorld world_of(std::uint64_t seed) { return NodesWorld(seed); }
 NodesWorld transactions_of(std::uint64_t seed) { return NodesWorld(seed, NodesWorld::Plot::transactions); }

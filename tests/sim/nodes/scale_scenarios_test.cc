@@ -18,9 +18,7 @@ class ScaleScenario : public sluice::sim::SeededSimulation, protected ScaleClust
  protected:
   static constexpr RaftGroupId kGroup{1};
 
-  ScaleScenario() : SeededSimulation("nodes_sim_test"), ScaleCluster(first_seed()) {
-    settings_.cluster_replace_after_ms = 0;
-  }
+  ScaleScenario() : ScaleCluster(first_seed()) { settings_.cluster_replace_after_ms = 0; }
 
   void form(std::size_t nodes) {
     found(1);

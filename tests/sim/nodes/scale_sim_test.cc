@@ -9,7 +9,7 @@ namespace sluice::broker::sim {
 namespace {
 
 struct ScaleSimulation : sluice::sim::SeededSimulation {
-  ScaleSimulation() : SeededSimulation("nodes_sim_test --gtest_filter='Scale*EverySeed'", 4) {}
+  ScaleSimulation() : SeededSimulation(4) {}
 };
 
 ScaleWorld large_world_of(std::uint64_t seed) { return ScaleWorld(seed); }

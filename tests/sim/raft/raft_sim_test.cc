@@ -8,9 +8,7 @@
 namespace sluice::broker::sim {
 namespace {
 
-struct RaftSimulation : sluice::sim::SeededSimulation {
-  RaftSimulation() : SeededSimulation("raft_sim_test") {}
-};
+struct RaftSimulation : sluice::sim::SeededSimulation {};
 
 SimCluster cluster_of(std::uint64_t seed) { return SimCluster(seed, Sabotage::none); }
 

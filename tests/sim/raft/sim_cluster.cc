@@ -8,7 +8,7 @@
 namespace sluice::broker::sim {
 namespace {
 
-constexpr Micros kStorm = 20'000'000, kCalm = 20'000'000;
+constexpr Micros kStormTime = 20'000'000, kCalmTime = 20'000'000;
 
 RaftConfiguration::iterator find(RaftConfiguration& configuration, NodeId id) {
   return std::ranges::find(configuration, id, &RaftServer::id);
@@ -46,9 +46,9 @@ std::string SimCluster::run() {
   for (auto& node : nodes_) node->boot();
   schedule_client();
   schedule_nemesis();
-  queue_.run_until(kStorm, stop);
+  queue_.run_until(kStormTime, stop);
   heal();
-  const Micros end = queue_.now() + kCalm;
+  const Micros end = queue_.now() + kCalmTime;
   while (!checker_.failed() && queue_.now() < end) {
     queue_.run_until(queue_.now() + 200'000, stop);
     if (!checker_.failed() && recovered()) return {};

@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
@@ -22,7 +23,7 @@ std::uint64_t number_from(const char* name, std::uint64_t otherwise) {
 }
 
 /// A failed CHECK ends the process, and so does the time limit for a seed. This handler prints the seed in both cases.
-char replay_line[160];
+char replay_line[512];
 void tell_seed(int) {
   const auto written = ::write(STDERR_FILENO, replay_line, std::strlen(replay_line));
   static_cast<void>(written);
@@ -57,18 +58,12 @@ std::uint64_t SeededSimulation::seeds() const {
 void SeededSimulation::print(const std::string& summary) { fmt::print("{}\n", summary); }
 const char* SeededSimulation::again() { return replay_line; }
 
-bool SeededSimulation::time_is_left(std::uint64_t done) const {
-  const std::uint64_t limit = number_from("SLUICE_SIM_SECONDS", 0);
-  if (done == 0 || limit == 0 || std::chrono::steady_clock::now() - began_ < std::chrono::seconds(limit)) return true;
-  fmt::print("{} seeds were run in the {} seconds that they have\n", done, limit);
-  return false;
-}
-
 void SeededSimulation::begin(std::uint64_t seed) {
   ::alarm(kSeedLimitSeconds);
+  const ::testing::TestInfo& test = *::testing::UnitTest::GetInstance()->current_test_info();
   std::snprintf(replay_line, sizeof(replay_line),
-                "again: SLUICE_SIM_FIRST_SEED=%llu SLUICE_SIM_SEEDS=1 build/release/%s\n",
-                static_cast<unsigned long long>(seed), program_);
+                "again: SLUICE_SIM_FIRST_SEED=%llu SLUICE_SIM_SEEDS=1 %s --gtest_filter=%s.%s\n",
+                static_cast<unsigned long long>(seed), program_invocation_name, test.test_suite_name(), test.name());
 }
 
 }  // namespace sluice::sim

@@ -1,1 +1,1 @@
-sluice_test(net_test DEPENDS sluice_net LABELS threads)
+sluice_test(net_test DEPENDS sluice_net LABELS threads waits)

@@ -9,8 +9,6 @@ namespace {
 
 class GatewaySimulation : public client::sim::CountedSimulation {
  protected:
-  GatewaySimulation() : CountedSimulation("gateway_sim_test") {}
-
   void run_with(std::size_t nodes, Counts least) {
     least.insert({{"publishes with 200", 3'000},
                   {"events", 5'000},

@@ -10,7 +10,6 @@ namespace sluice::gateway::sim {
 
 class TimedTest : public sluice::sim::SeededSimulation {
  protected:
-  TimedTest() : SeededSimulation("gateway_sim_test") {}
   void TearDown() override {
     EXPECT_EQ(site->promises.violation(), "");
     site.reset();

@@ -7,7 +7,7 @@ namespace {
 
 class ObjectSimulation : public client::sim::CountedSimulation {
  protected:
-  explicit ObjectSimulation(std::uint64_t fewer = 2) : CountedSimulation("objects_sim_test", fewer) {}
+  explicit ObjectSimulation(std::uint64_t fewer = 2) : CountedSimulation(fewer) {}
 
   void run_with(std::size_t nodes) {
     const Counts least = {{"puts", 300},

@@ -1,1 +1,0 @@
-sluice_test(groups_test DEPENDS sluice_core)

@@ -1,1 +1,0 @@
-sluice_test(transactions_test COVERS broker/core DEPENDS sluice_core)
