@@ -54,12 +54,18 @@ class Commands(CliTest):
         return "".join(self.type_line(line) for line in block.splitlines())
 
     def test_the_readme(self):
-        building, conversation = blocks("README.md", "sh")
-        for line in building.splitlines():  # these commands have built this test
+        for line in blocks("README.md", "sh")[0].splitlines():  # these commands have built this test
             self.assertIn(f"\n{line.partition('#')[0].strip()} ", (ROOT / "dev").read_text())
-        printed = self.type_block(conversation)
-        self.assertEqual(printed.count("order 17: 12.60 EUR"), 3, printed)
-        self.assertEqual(printed.splitlines()[-1], "64")
+        steps = re.findall(r"(?m)^\$ (.*)\n((?:[^$].*\n)*)", blocks("README.md", "console")[0])
+        self.assertEqual([(command, self.type_line(command)) for command, _ in steps], steps)
+        self.assertEqual(len(steps), 5)
+
+    def test_the_program_of_the_readme(self):
+        self.topic("orders", "--partitions", "1")
+        (self.scratch / "main.cc").write_text(blocks("README.md", "cpp")[0].replace(":4150", f":{self.node.native_port}"))
+        library = programs() / "lib"
+        self.type_line(f"g++-12 -std=c++20 -Wall -Werror main.cc -I {ROOT}/client/include -L {library} -lsluice -Wl,-rpath,{library}")
+        self.assertEqual(self.type_line("./a.out"), "order 18: 3.10 EUR\n")
 
     def test_key_value_topics(self):
         self.type_line("PATH=build/release:$PATH")

@@ -1,5 +1,5 @@
 """Checks the links in Markdown files: relative paths must exist, and so must the headings that anchors name. The pages
-under docs/ that sources, comments and messages name must exist too, and README's table must list every page.
+under docs/ that sources, comments and messages name must exist too, and the manual's index must list every page.
 check_structure.py calls it.
 """
 import os
@@ -9,6 +9,7 @@ import subprocess
 LINK = re.compile(r"\[[^\]]*\]\(([^)\s]+)\)")
 PAGE = re.compile(r"\bdocs/[\w/-]+\.md\b(?:#[\w-]+)?")
 EXTERNAL = re.compile(r"[a-z][a-z0-9+.-]*:")
+INDEX = "docs/README.md"
 
 
 def prose(text):
@@ -43,12 +44,12 @@ def exists(named, texts):
 
 
 def unlisted_pages(texts):
-    listed = {link for line in prose(texts["README.md"]) if line.startswith("|") for link in LINK.findall(line)}
-    return [path for path in texts if PAGE.fullmatch(path) and path not in listed]
+    listed = {f"docs/{link}" for line in prose(texts[INDEX]) if line.startswith("|") for link in LINK.findall(line)}
+    return [path for path in texts if PAGE.fullmatch(path) and path not in listed | {INDEX}]
 
 
 def check_links(root):
-    """Returns a message for each link without a target, and for each page that README does not list."""
+    """Returns a message for each link without a target, and for each page that the index does not list."""
     files = subprocess.run(["git", "ls-files", "-co", "--exclude-standard"], cwd=root, capture_output=True, text=True,
                            check=True).stdout.splitlines()
     texts = {}
@@ -56,7 +57,7 @@ def check_links(root):
         if os.path.isfile(os.path.join(root, path)) and not path.startswith("tests/fuzz/corpus/"):
             with open(os.path.join(root, path), encoding="utf-8", errors="replace") as file:
                 texts[path] = file.read()
-    problems = [f"README.md: its table does not list {page}" for page in unlisted_pages(texts)]
+    problems = [f"{INDEX}: its table does not list {page}" for page in unlisted_pages(texts)]
     for path, text in texts.items():
         problems += [f"{path}: there is no {page}" for page in sorted(set(PAGE.findall(text))) if not exists(page, texts)]
         if not path.endswith(".md"):

@@ -10,7 +10,7 @@ from links import check_links  # noqa: E402
 
 DOCS = "docs"  # the check reads this file too, so the invented pages are not spelt out
 PAGE = f"{DOCS}/start/one.md"
-MANUAL = {"README.md": f"| start | [one]({PAGE}) |\n", PAGE: "# One\n## It's here\n[up](#its-here)\n", "main.cc": f"// {PAGE}#one\n"}
+MANUAL = {f"{DOCS}/README.md": "| start | [one](start/one.md) |\n", PAGE: "# One\n## It's here\n[up](#its-here)\n", "main.cc": f"// {PAGE}#one\n"}
 
 
 class Links(unittest.TestCase):
@@ -34,8 +34,8 @@ class Links(unittest.TestCase):
         for named in (f"{DOCS}/one.md", f"{DOCS}/start/two.md", f"{PAGE}#two"):
             self.assertIn(f"main.cc: there is no {named}", self.problems({"main.cc": f'fail("see {named}");\n'}))
 
-    def test_a_page_must_be_in_the_table_of_the_readme(self):
-        self.assertIn(f"does not list {PAGE}", self.problems({"README.md": f"Only the text has [one]({PAGE}).\n"}))
+    def test_a_page_must_be_in_the_table_of_the_index(self):
+        self.assertIn(f"does not list {PAGE}", self.problems({f"{DOCS}/README.md": "Only the text has [one](start/one.md).\n"}))
 
 
 if __name__ == "__main__":
