@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "broker/shard/thread_mailbox.h"
+#include "protocol/base/ids.h"
 #include "protocol/transport/net/event_loop.h"
 
 namespace sluice::broker {
