@@ -156,6 +156,7 @@ Result<std::vector<DirEntry>> PosixNames::list(const std::string& path) {
     std::string name = found->d_name;
     if (name == "." || name == "..") continue;
     struct stat status{};
+    // NOLINTNEXTLINE(clang-analyzer-unix.StdCLibraryFunctions): dirfd() of an open directory can't fail
     if (::fstatat(::dirfd(directory.get()), name.c_str(), &status, AT_SYMLINK_NOFOLLOW) != 0) {
       if (errno == ENOENT) continue;  // removed meanwhile
       return fail(posix_error("list " + path + ": " + name, errno));

@@ -63,10 +63,10 @@ Result<void> check_client_addresses(const NodeRows& up, const NodeInfo& node) {
   for (const auto& [id, other] : up) {
     const bool same_machine = other.peer_host == node.peer_host && other.peer_port == node.peer_port;
     if (other.state != NodeState::member || other.instance == node.instance || same_machine) continue;
-    const auto taken = [&](std::string_view protocol, const std::string& host, int port) {
+    const auto taken = [owner = other.id](std::string_view protocol, const std::string& host, int port) {
       return fail(Errc::config, fmt::format("node {} has the address {}:{} for clients already. Clients must reach "
                                             "each node by itself, so give this one a {}.advertise of its own",
-                                            other.id.value, host, port, protocol));
+                                            owner.value, host, port, protocol));
     };
     if (node.kafka_port == other.kafka_port && same_word(node.kafka_host, other.kafka_host))
       return taken("kafka", node.kafka_host, node.kafka_port);

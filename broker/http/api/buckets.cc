@@ -48,7 +48,8 @@ JsonText listing_json(const ListingPage& page, JsonText (*item_json)(const Listi
 bool count_instances(const ApiCall& call, ListingQuery& into) {
   const RegistryView& registry = call.views.registry(call.caller);
   bool sees_all = true;
-  for (const auto& [name, service] : registry.services()) {
+  for (const auto& service : registry.services()) {
+    const std::string& name = service.first;
     if (call.rights().allows({Resource::service, Operation::describe}, name))
       registry.for_each(instance_keys(name),
                         [&](const Row&, const Instance& one) { ++into.instances[{name, one.version}]; });

@@ -50,8 +50,9 @@ bool sift_positions(Sieve& sieve, std::vector<Part>& parts, UniqueFunction<void(
     if (!reply.error) reply.errors = Sieve::merged(std::move(reply.errors), std::move(refused));
     done(std::move(reply));
   };
-  if (parts.empty()) sieve.refuse(std::move(done), CommitReply());
-  return !parts.empty();
+  if (!parts.empty()) return true;
+  sieve.refuse(std::move(done), CommitReply());
+  return false;
 }
 
 /// The error does not name the topic, which the caller may not see.

@@ -98,7 +98,7 @@ Result<Login> Logins::by_password(const Credential& credential, std::string_view
   const SteadyTime now = context_.clock.steady();
   if (!checks.may_stretch(host, name, now))
     return fail(Errc::not_ready, "too many passwords were wrong, so this one is not checked; the client has to retry");
-  const bool has_none = stored_keys[kScram256].empty() && stored_keys[kScram512].empty();
+  const bool has_none = user == nullptr || (stored_keys[kScram256].empty() && stored_keys[kScram512].empty());
   std::uint32_t iterations = 0;
   for (const std::size_t nth : {kScram256, kScram512}) {
     if (stored_keys[nth].empty() && !has_none) continue;

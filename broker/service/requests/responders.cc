@@ -252,6 +252,7 @@ Responders::ServingPtr Responders::choose(Subject& subject, const RoutedCall& ro
   std::size_t compared = 0;
   bool any_busy = false, any_small = false;
   const std::size_t count = subject.servings.size();
+  CHECK(count != 0, "a subject ends with its last serving");
   for (std::size_t nth = 0; nth < count && compared < kCompared; ++nth) {
     const ServingPtr& serving = subject.servings[(subject.next + nth) % count];
     if (!serving->open) continue;

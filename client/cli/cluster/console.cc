@@ -53,7 +53,8 @@ std::string write_redirect(const std::string& address) {
 }
 
 bool open_in_browser(std::string what) {
-  std::string program = has_variable("BROWSER") ? std::getenv("BROWSER") : "xdg-open";
+  const char* const browser = std::getenv("BROWSER");
+  std::string program = browser != nullptr && *browser != 0 ? browser : "xdg-open";
   char* const words[] = {program.data(), what.data(), nullptr};
   pid_t child = 0;
   return !what.empty() && ::posix_spawnp(&child, program.c_str(), nullptr, nullptr, words, environ) == 0;
