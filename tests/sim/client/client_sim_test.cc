@@ -134,7 +134,7 @@ TEST_F(ClientSimulation, AMemberThatClosesDuringAnElectionGivesItsClaimBack) {
   EXPECT_EQ(failover_world_of(257).run(), "");
 }
 
-TEST_F(ClientSimulation, IsTheSameForTheSameSeedWhileNodesFail) { run_twice(failover_world_of); }
+TEST_F(ClientSimulation, HasTheSameFailoversForTheSameSeed) { run_twice(failover_world_of); }
 
 }  // namespace
 }  // namespace sluice::client::sim

@@ -45,9 +45,9 @@ void SeededSimulation::TearDown() {
   std::signal(SIGABRT, SIG_DFL);
 }
 
-void SeededSimulation::expect_name_for_long_runs() {
+void SeededSimulation::expect_name_ending(std::string_view ending) {
   const std::string_view name = ::testing::UnitTest::GetInstance()->current_test_info()->name();
-  EXPECT_TRUE(name.ends_with("UnderEverySeed")) << "./dev sim runs only the tests whose names end with UnderEverySeed";
+  EXPECT_TRUE(name.ends_with(ending)) << "./dev sim finds this test only if its name ends with " << ending;
 }
 
 std::uint64_t SeededSimulation::first_seed() { return number_from("SLUICE_SIM_FIRST_SEED", 1); }

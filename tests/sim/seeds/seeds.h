@@ -10,8 +10,10 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 namespace sluice::sim {
 
@@ -29,7 +31,7 @@ class SeededSimulation : public ::testing::Test {
   /// ran, or 0 if one failed. The counts mean nothing then.
   template <class Make, class Seen>
   std::uint64_t run_every_seed(Make make, Seen seen) {
-    expect_name_for_long_runs();
+    expect_name_ending("UnderEverySeed");
     const std::uint64_t first = first_seed(), count = seeds();
     int failures = 0;
     for (std::uint64_t seed = first; seed < first + count && failures < kMostFailures; ++seed) {
@@ -45,10 +47,12 @@ class SeededSimulation : public ::testing::Test {
     return failures == 0 ? count : 0;
   }
 
-  /// Equal seeds must give equal runs. This runs a few seeds twice, side by side.
+  /// Equal seeds must give equal runs. This runs a fifth of the seeds twice, side by side, but at most three.
   template <class Make>
   void run_twice(Make make) {
-    for (std::uint64_t seed = first_seed(); seed < first_seed() + 3; ++seed) {
+    expect_name_ending("ForTheSameSeed");
+    const std::uint64_t count = std::clamp<std::uint64_t>(seeds() / 5, 1, 3);
+    for (std::uint64_t seed = first_seed(); seed < first_seed() + count; ++seed) {
       begin(seed);
       auto one = make(seed);
       auto two = make(seed);
@@ -58,7 +62,7 @@ class SeededSimulation : public ::testing::Test {
   }
 
  private:
-  static void expect_name_for_long_runs();
+  static void expect_name_ending(std::string_view ending);
   std::uint64_t seeds() const;
   static void print(const std::string& summary);
   static const char* again();
