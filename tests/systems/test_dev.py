@@ -30,7 +30,7 @@ class DevTest(unittest.TestCase):
         self.checkout = self.scratch / "checkout"
         (self.checkout / "scripts").mkdir(parents=True)
         shutil.copy(DEV, self.checkout)
-        for name in ("build_progress", "progress.py"):
+        for name in ("build_progress", "progress.py", "remove_stale"):
             shutil.copy(DEV.parent / "scripts" / name, self.checkout / "scripts")
         for path, text in ((self.scratch / "cmake", CMAKE), (self.checkout / "scripts" / "setup", '#!/bin/sh\necho "$@" >>installed\n'),
                            (self.checkout / "scripts" / "run-gateway", '#!/bin/sh\necho both "$@"\n'),
@@ -91,6 +91,20 @@ class DevTest(unittest.TestCase):
         os.utime(self.checkout / "build" / "release" / "build.ninja", (0, 0))  # older than the last change by dpkg
         self.assertEqual(self.build(self.checkout), ["--preset", "--build"])
         self.assertEqual(self.build(self.checkout), ["--build"])
+
+    def test_an_upgraded_header_of_the_system_is_compiled_again_although_its_time_is_old(self):
+        self.build(self.checkout)
+        build = self.checkout / "build" / "release"
+        rules = "rule cc\n  command = echo $out: $header >$out.d && touch $out\n  depfile = $out.d\n  deps = gcc\n"
+        for name in ("kept", "upgraded"):
+            (self.scratch / f"{name}.h").touch()
+            rules += f"build {name}.pch: cc\n  header = {self.scratch}/{name}.h\n"
+        (build / "build.ninja").write_text(rules)
+        subprocess.run(["ninja", "-C", build], check=True, capture_output=True)
+        for path, seconds in ((self.scratch / "upgraded.h", 1), (build / "upgraded.pch", 2), (build / "build.ninja", 2)):
+            os.utime(path, (seconds, seconds))
+        self.build(self.checkout)
+        self.assertEqual([path.name for path in build.glob("*.pch")], ["kept.pch"])
 
     def test_a_copied_checkout_compiles_its_own_sources(self):
         self.build(self.checkout)
