@@ -34,6 +34,8 @@ TESTS = """add_test(shard_test.1 ./shard_test)
 set_tests_properties(shard_test.1 PROPERTIES LABELS "program:shard_test;covers:broker/shard;covers:broker/group;covers:broker/http")
 add_test(log_test ./log_test)
 set_tests_properties(log_test PROPERTIES LABELS "program:log_test;covers:storage/log")
+add_test(second_compiler sh -c "echo second_compiler >>../calls")
+set_tests_properties(second_compiler PROPERTIES LABELS rest)
 """
 
 
@@ -67,9 +69,9 @@ class RunTests(unittest.TestCase):
 
     def test_the_other_tiers(self):
         self.assertEqual(self.run_tests("all"), 0)
-        self.assertEqual(self.calls, ["build process_test_programs unit_tests", "run_all", "shard_test 100", "log_test"])
+        self.assertEqual(self.calls, ["build process_test_programs unit_tests", "run_all", "shard_test 100", "log_test", "second_compiler"])
         self.assertEqual(self.run_tests("rest"), 0)
-        self.assertEqual(self.calls, ["build process_test_programs", "run_all --tier rest"])
+        self.assertEqual(self.calls, ["build process_test_programs", "run_all --tier rest", "second_compiler"])
 
     def test_a_name_builds_and_runs_only_its_tests(self):
         for name in ("shard_test", "shard", "broker/group", "broker/group/inner/a.cc", "tests/broker/shard/", "broker"):
@@ -88,7 +90,7 @@ class RunTests(unittest.TestCase):
 
     def test_a_name_or_filter_without_a_test_is_an_error(self):
         self.assertEqual(self.run_tests("shrad"), 2)
-        self.assertRegex(self.last_line, "there is no test 'shrad'.*log_test, shard_test")
+        self.assertRegex(self.last_line, "there is no test 'shrad'.*log_test, second_compiler, shard_test")
         self.assertEqual(self.run_tests("shard_test:Nothing*"), 2)
         self.assertIn("no test matches 'Nothing*'", self.last_line)
 

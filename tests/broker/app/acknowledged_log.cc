@@ -11,7 +11,7 @@ constexpr std::size_t kLengthAt = 8, kEpochAt = 12, kMagicAt = 16;
 bool same_but_for_stamps(ByteSpan a, ByteSpan b) {
   return a.size() == b.size() &&
          std::ranges::equal(a.subspan(kLengthAt, kEpochAt - kLengthAt), b.subspan(kLengthAt, kEpochAt - kLengthAt)) &&
-         std::ranges::equal(a.subspan(kMagicAt), b.subspan(kMagicAt));
+         as_text(a.subspan(kMagicAt)) == as_text(b.subspan(kMagicAt));  // this is memcmp() also without optimisation
 }
 }  // namespace
 

@@ -10,6 +10,6 @@ foreach(compiler g++-12 clang++-19)
   endif()
   add_test(NAME users_${compiler} COMMAND ${USERS_${compiler}} -std=c++20 -Wall -Wextra -Werror -fsyntax-only
     -I ${CMAKE_SOURCE_DIR}/client/include ${programs})
-  # It is long, so it must not start last.
-  set_tests_properties(users_${compiler} PROPERTIES COST 50 ENVIRONMENT GLIBC_TUNABLES=${SLUICE_COMPILER_HEAP})
+  # It is long, so it belongs to CI's tier, and must not start last.
+  set_tests_properties(users_${compiler} PROPERTIES LABELS rest COST 50 ENVIRONMENT GLIBC_TUNABLES=${SLUICE_COMPILER_HEAP})
 endforeach()

@@ -4,8 +4,8 @@
 #pragma once
 
 #include <algorithm>
+#include <array>
 #include <string_view>
-#include <tuple>
 #include <type_traits>
 #include <utility>
 
@@ -31,24 +31,25 @@ constexpr std::size_t member_count() {
   }
 }
 
-template <std::size_t N, class T>
-constexpr auto tie_members(T& v) {
+/// Returns `take(members...)`. A std::tuple for each of the hundreds of structs would take far longer to compile.
+template <std::size_t N, class T, class Take>
+constexpr auto with_members(T& v, Take take) {
   static_assert(N >= 1 && N <= 14);
   // clang-format off
-  if constexpr (N == 1) { auto& [a] = v; return std::tie(a); }
-  else if constexpr (N == 2) { auto& [a, b] = v; return std::tie(a, b); }
-  else if constexpr (N == 3) { auto& [a, b, c] = v; return std::tie(a, b, c); }
-  else if constexpr (N == 4) { auto& [a, b, c, d] = v; return std::tie(a, b, c, d); }
-  else if constexpr (N == 5) { auto& [a, b, c, d, e] = v; return std::tie(a, b, c, d, e); }
-  else if constexpr (N == 6) { auto& [a, b, c, d, e, f] = v; return std::tie(a, b, c, d, e, f); }
-  else if constexpr (N == 7) { auto& [a, b, c, d, e, f, g] = v; return std::tie(a, b, c, d, e, f, g); }
-  else if constexpr (N == 8) { auto& [a, b, c, d, e, f, g, h] = v; return std::tie(a, b, c, d, e, f, g, h); }
-  else if constexpr (N == 9) { auto& [a, b, c, d, e, f, g, h, i] = v; return std::tie(a, b, c, d, e, f, g, h, i); }
-  else if constexpr (N == 10) { auto& [a, b, c, d, e, f, g, h, i, j] = v; return std::tie(a, b, c, d, e, f, g, h, i, j); }
-  else if constexpr (N == 11) { auto& [a, b, c, d, e, f, g, h, i, j, k] = v; return std::tie(a, b, c, d, e, f, g, h, i, j, k); }
-  else if constexpr (N == 12) { auto& [a, b, c, d, e, f, g, h, i, j, k, l] = v; return std::tie(a, b, c, d, e, f, g, h, i, j, k, l); }
-  else if constexpr (N == 13) { auto& [a, b, c, d, e, f, g, h, i, j, k, l, m] = v; return std::tie(a, b, c, d, e, f, g, h, i, j, k, l, m); }
-  else { auto& [a, b, c, d, e, f, g, h, i, j, k, l, m, n] = v; return std::tie(a, b, c, d, e, f, g, h, i, j, k, l, m, n); }
+  if constexpr (N == 1) { auto& [a] = v; return take(a); }
+  else if constexpr (N == 2) { auto& [a, b] = v; return take(a, b); }
+  else if constexpr (N == 3) { auto& [a, b, c] = v; return take(a, b, c); }
+  else if constexpr (N == 4) { auto& [a, b, c, d] = v; return take(a, b, c, d); }
+  else if constexpr (N == 5) { auto& [a, b, c, d, e] = v; return take(a, b, c, d, e); }
+  else if constexpr (N == 6) { auto& [a, b, c, d, e, f] = v; return take(a, b, c, d, e, f); }
+  else if constexpr (N == 7) { auto& [a, b, c, d, e, f, g] = v; return take(a, b, c, d, e, f, g); }
+  else if constexpr (N == 8) { auto& [a, b, c, d, e, f, g, h] = v; return take(a, b, c, d, e, f, g, h); }
+  else if constexpr (N == 9) { auto& [a, b, c, d, e, f, g, h, i] = v; return take(a, b, c, d, e, f, g, h, i); }
+  else if constexpr (N == 10) { auto& [a, b, c, d, e, f, g, h, i, j] = v; return take(a, b, c, d, e, f, g, h, i, j); }
+  else if constexpr (N == 11) { auto& [a, b, c, d, e, f, g, h, i, j, k] = v; return take(a, b, c, d, e, f, g, h, i, j, k); }
+  else if constexpr (N == 12) { auto& [a, b, c, d, e, f, g, h, i, j, k, l] = v; return take(a, b, c, d, e, f, g, h, i, j, k, l); }
+  else if constexpr (N == 13) { auto& [a, b, c, d, e, f, g, h, i, j, k, l, m] = v; return take(a, b, c, d, e, f, g, h, i, j, k, l, m); }
+  else { auto& [a, b, c, d, e, f, g, h, i, j, k, l, m, n] = v; return take(a, b, c, d, e, f, g, h, i, j, k, l, m, n); }
   // clang-format on
 }
 
@@ -65,14 +66,11 @@ struct Holder {
 template <class T>
 extern const Holder<T> kNamed;
 
-template <class T>
 struct Pointer {
-  const T* pointer;
+  const void* pointer;
 };
-template <class T>
-Pointer(const T*) -> Pointer<T>;
 
-/// The compiler writes `... = Pointer<...>{&kNamed<...>.value.NAME}` into the function's name.
+/// The compiler writes `... = Pointer{&kNamed<...>.value.NAME}` into the function's name.
 template <auto Member>
 consteval std::string_view member_name() {
   std::string_view text = __PRETTY_FUNCTION__;
@@ -86,9 +84,11 @@ consteval std::string_view member_name() {
   return text.substr(begin, end - begin);
 }
 
-template <class T, std::size_t I>
-consteval std::string_view name_of() {
-  return member_name<Pointer{&std::get<I>(tie_members<member_count<T>()>(kNamed<T>.value))}>();
+template <class T, std::size_t... I>
+consteval std::array<std::string_view, sizeof...(I)> names_of(std::index_sequence<I...>) {
+  constexpr auto kPointers = with_members<sizeof...(I)>(
+      kNamed<T>.value, [](const auto&... members) { return std::array<Pointer, sizeof...(I)>{Pointer{&members}...}; });
+  return {member_name<kPointers[I]>()...};
 }
 #ifdef __clang__
 #pragma clang diagnostic pop
@@ -101,10 +101,9 @@ template <class T, class Visit>
 void for_each_member(T& v, Visit&& visit) {
   using Plain = std::remove_const_t<T>;
   constexpr std::size_t kCount = detail::member_count<Plain>();
-  const auto members = detail::tie_members<kCount>(v);
-  [&]<std::size_t... I>(std::index_sequence<I...>) {
-    (visit(detail::name_of<Plain, I>(), std::get<I>(members)), ...);
-  }(std::make_index_sequence<kCount>{});
+  static constexpr auto kNames = detail::names_of<Plain>(std::make_index_sequence<kCount>{});
+  std::size_t nth = 0;
+  detail::with_members<kCount>(v, [&](auto&... members) { (visit(kNames[nth++], members), ...); });
 }
 
 }  // namespace sluice::kafka::test
