@@ -1,6 +1,7 @@
 #include "tests/sim/seeds/seeds.h"
 
 #include <fmt/core.h>
+#include <sys/time.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -16,6 +17,15 @@ namespace sluice::sim {
 namespace {
 
 constexpr unsigned kSeedLimitSeconds = 300;
+
+/// The limit counts processor time, which a busy machine does not stretch. A deadlock takes none, so the wall clock has a
+/// wide limit too. 0 lifts both.
+void limit_seconds(unsigned seconds) {
+  ::itimerval limit{};
+  limit.it_value.tv_sec = seconds;
+  ::setitimer(ITIMER_PROF, &limit, nullptr);
+  ::alarm(12 * seconds);
+}
 
 std::uint64_t number_from(const char* name, std::uint64_t otherwise) {
   const char* text = std::getenv(name);
@@ -36,12 +46,13 @@ void tell_seed(int) {
 void SeededSimulation::SetUp() {
   std::signal(SIGABRT, tell_seed);
   std::signal(SIGALRM, tell_seed);
+  std::signal(SIGPROF, tell_seed);
   if (std::getenv("SLUICE_SIM_LOG") != nullptr)
     set_log_sink([](base::LogLevel, std::string_view line) { fmt::print("    {}\n", line); }, base::LogLevel::debug);
 }
 
 void SeededSimulation::TearDown() {
-  ::alarm(0);
+  limit_seconds(0);
   std::signal(SIGABRT, SIG_DFL);
 }
 
@@ -59,7 +70,7 @@ void SeededSimulation::print(const std::string& summary) { fmt::print("{}\n", su
 const char* SeededSimulation::again() { return replay_line; }
 
 void SeededSimulation::begin(std::uint64_t seed) {
-  ::alarm(kSeedLimitSeconds);
+  limit_seconds(kSeedLimitSeconds);
   const ::testing::TestInfo& test = *::testing::UnitTest::GetInstance()->current_test_info();
   std::snprintf(replay_line, sizeof(replay_line),
                 "again: SLUICE_SIM_FIRST_SEED=%llu SLUICE_SIM_SEEDS=1 %s --gtest_filter=%s.%s\n",
