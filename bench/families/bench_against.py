@@ -8,6 +8,7 @@ the machine's noise explains the difference.
 import argparse
 import contextlib
 import importlib
+import math
 import os
 import pathlib
 from collections.abc import Iterator
@@ -37,8 +38,19 @@ def one_round(family: str, options: argparse.Namespace, binary: str) -> dict[str
     return {figure.name: figure for figure in table.figures}
 
 
+def ratio(other: float, this: float) -> float:
+    """A count can be zero, and a difference negative. Then the result says only which value is larger."""
+    if min(other, this) > 0:
+        return this / other
+    return math.inf if this > other else 0 if this < other else 1
+
+
 class Comparison(Figure):
     """This build's value over the other binary's."""
+
+    @property
+    def ratios(self) -> list[float]:
+        return sorted(ratio(other, this) for other, this in self.rounds)
 
     @property
     def verdict(self) -> str:

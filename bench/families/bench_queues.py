@@ -3,6 +3,7 @@
 import argparse
 import contextlib
 import json
+import math
 import subprocess
 from collections.abc import Iterator
 from typing import Any, NamedTuple
@@ -49,6 +50,11 @@ def broker_with(**queues: list[str]) -> Iterator[Any]:
             sluice(server.broker, "topic", "create", name)
             sluice(server.broker, "queue", "create", name, "--topic", name, *settings)
         yield server.broker
+
+
+def rabbitmq_rate_and_latency() -> tuple[float, float]:
+    with bench_rabbitmq.serving() as port:
+        return rate_and_latency("bench_jobs_rabbitmq", port)
 
 
 def jetstream_rate() -> float:
@@ -115,15 +121,19 @@ def run(options: argparse.Namespace) -> Table:
         figures.setdefault(name, figure).add(theirs, ours)
 
     for _ in range(options.rounds):
-        with bench_rabbitmq.serving() as port:
-            rabbit_rate, rabbit_us = rate_and_latency("bench_jobs_rabbitmq", port)
+        rabbit_rate, rabbit_us = (math.nan, math.nan) if options.against else rabbitmq_rate_and_latency()
         with broker_with(jobs=[], idle=[], unordered=[], ordered=["per_key=1"]) as broker:
             rate, latency_us = rate_and_latency("bench_jobs", broker.native_port)
             unordered, ordered = (drain("bench_jobs", broker.native_port, topic, KEYS) for topic in ("unordered", "ordered"))
-        add(f"{WORKERS} workers, against RabbitMQ", "jobs/s", "RabbitMQ", 3, rabbit_rate, rate)
-        add(f"{WORKERS} workers, against JetStream", "jobs/s", "JetStream", 1, jetstream_rate(), rate)
-        kafka, own = map(share_group, bench_java.PEER_AND_BROKER)
-        add(f"{WORKERS} workers, against Kafka", "jobs/s", "Kafka", 1.5, kafka.single_rate, rate)
+        if options.against:
+            add(f"{WORKERS} workers", "jobs/s", "", None, 0, rate)
+            kafka = ShareGroup(math.nan, math.nan, math.nan)
+        else:
+            add(f"{WORKERS} workers, against RabbitMQ", "jobs/s", "RabbitMQ", 3, rabbit_rate, rate)
+            add(f"{WORKERS} workers, against JetStream", "jobs/s", "JetStream", 1, jetstream_rate(), rate)
+            kafka = share_group(bench_kafka.Kafka)
+            add(f"{WORKERS} workers, against Kafka", "jobs/s", "Kafka", 1.5, kafka.single_rate, rate)
+        own = share_group(bench_kafka.Sluice)
         add("the same with Java's client at both", "jobs/s", "Kafka", None, kafka.single_rate, own.single_rate)
         add("ShareConsumerPerformance", "jobs/s", "Kafka", 1, kafka.rate, own.rate)
         add("the server's CPU for a million of these", "s", "Kafka", 0.5, kafka.cpu_s, own.cpu_s)
@@ -134,7 +144,7 @@ def run(options: argparse.Namespace) -> Table:
         add("the same after kill -9", "MiB", "", 32, 0, many.restarted_mib - none.restarted_mib)
         add("other jobs of that queue", "jobs/s", "none", 0.9, none.rate, many.rate)
         add("its due jobs are late, p99", "ms", "", 100, 0, many.late_ms)
-    return Table("queues", "work queues", [
+    return Table("queues", "work queues", [] if options.against else [
         f"RabbitMQ {bench_rabbitmq.version()} has a quorum queue. JetStream syncs always ({bench_nats.versions()}).",
         f"Kafka {bench_kafka.VERSION} syncs nothing. Each server runs alone, and shares all cores with its load.",
         "Jobs have 1 KiB, and waiting ones 100 B. A topic has one partition. Each worker has its own connection, and one job at a time.",
