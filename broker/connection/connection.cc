@@ -321,6 +321,7 @@ void Connection::on_written(const Result<void>& outcome) {
   traffic_.total.sent_bytes += writing_bytes_;
   output_bytes_ -= std::exchange(writing_bytes_, 0);
   room_grew();
+  if (waiting_) write();  // requests that have ended without an answer may hold the room that this frame needs
   advance();
 }
 
