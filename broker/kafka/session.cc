@@ -43,6 +43,12 @@ const kafka::ApiInfo& info_of(kafka::ApiKey api) {
 }
 const kafka::ApiInfo& info_of(const SharedBytes& frame) { return info_of(api_of(frame)); }
 
+/// Whether clients take the reply as the place for their next requests.
+bool names_leaders(kafka::ApiKey api) {
+  return api == kafka::ApiKey::metadata || api == kafka::ApiKey::find_coordinator ||
+         api == kafka::ApiKey::describe_cluster || api == kafka::ApiKey::describe_topic_partitions;
+}
+
 std::size_t cost_of(const kafka::ApiInfo& api, std::size_t frame_bytes) {
   return api.request == kafka::RequestBody::batches ? frame_bytes : kListsGrow * frame_bytes;
 }
@@ -93,6 +99,7 @@ bool KafkaSession::may_start(const SharedBytes& frame) {
     if (slots_.size() >= settings.max_requests_in_progress || output_bytes() >= settings.max_output_bytes) return false;
     if (bytes_in_progress_ > 0 && bytes_in_progress_ + frame.size() > settings.max_bytes_in_progress) return false;
     if (fetches_in_progress_ > 0 && reads_records) return false;
+    if (names_leaders(api.key) && !std::ranges::all_of(slots_, &Slot::finished)) return false;
     if (!slots_.empty() && memory().full()) return false;
   }
   if (api.reply != kafka::ReplySize::small && !reads_records && !may_answer()) return false;

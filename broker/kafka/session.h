@@ -6,6 +6,9 @@
 // a finished reply waits for the replies before it. A Fetch starts only when the previous one has been answered,
 // because its replies are the large ones. Nothing starts while another thread answers a long request (long_requests.h).
 //
+// A request for leaders starts only when all earlier ones are answered. Otherwise its reply would grow old behind a
+// waiting Fetch, and undo what the client has heard from other nodes. librdkafka before 2.1 can then lose a partition for good.
+//
 // On a guarded node, the session serves only ApiVersions and the requests of a login until its client has logged in
 // (session_login.cc).
 //

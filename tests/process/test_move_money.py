@@ -16,7 +16,6 @@ from nodes import NodesTest
 
 KILLS = int(os.environ.get("SLUICE_TEST_KILLS", "4"))
 PARTITIONS = 4
-REFRESH = {"topic.metadata.refresh.interval.ms": 500}
 ACCOUNTS = ["ann", "bob", "eve", "joe", "kim"]
 
 
@@ -25,28 +24,16 @@ class MoveMoney(NodesTest):
         """Transfer N moves N cents, so that each entry names its transfer."""
         for topic in ("transfers", "ledger"):
             self.topic(topic, "--partitions", str(PARTITIONS))
-        self.producer = Producer(clients.common(self.node) | REFRESH | {"enable.idempotence": True, "linger.ms": 1})
-        self.next_offsets = [0] * PARTITIONS
-        self.open_reader(self.node)
-        self.addCleanup(lambda: self.reader.close())
+        settings = clients.common(self.node) | {"reconnect.backoff.max.ms": 200, "topic.metadata.refresh.interval.ms": 500}
+        self.producer = Producer(settings | {"enable.idempotence": True, "linger.ms": 1})
+        self.reader = Consumer(settings | {"group.id": "audit", "enable.auto.commit": False, "isolation.level": "read_committed"})
+        self.addCleanup(self.reader.close)
+        self.reader.assign([TopicPartition("ledger", partition, 0) for partition in range(PARTITIONS)])
         self.expected, self.booked, self.ordered = collections.Counter(), collections.Counter(), 0
         self.ending = threading.Event()
         self.customers = threading.Thread(target=self.order)
         self.customers.start()
         self.addCleanup(self.end_orders)
-
-    def open_reader(self, node):
-        own = {"group.id": "audit", "enable.auto.commit": False, "isolation.level": "read_committed"}
-        self.reader = Consumer(clients.common(node) | REFRESH | own)
-        self.reader.assign([TopicPartition("ledger", partition, offset) for partition, offset in enumerate(self.next_offsets)])
-
-    def renew_reader(self, nodes, dead):
-        """A reader of librdkafka 2.0.2 can stop at one partition after a failover (docs/internals/plan.md)."""
-        survivors = [node for node in nodes if node is not dead]
-        for node in survivors:
-            self.await_leaders(node, without=nodes.index(dead) + 1)
-        self.reader.close()
-        self.open_reader(survivors[0])
 
     def order(self):
         while not self.ending.wait(0.01):
@@ -70,10 +57,7 @@ class MoveMoney(NodesTest):
 
     def await_booked(self, last):
         def has_all():
-            for entry in self.reader.consume(1000, 0.02):
-                if not entry.error():
-                    self.booked[entry.key().decode(), int(entry.value())] += 1
-                    self.next_offsets[entry.partition()] = entry.offset() + 1
+            self.booked.update((entry.key().decode(), int(entry.value())) for entry in self.reader.consume(1000, 0.02) if not entry.error())
             return sum(abs(cents) <= last for _, cents in self.booked) == 2 * last
         wait_until(has_all, f"the first {last} transfers are booked", 2 * LIMIT_S)
 
@@ -104,7 +88,6 @@ class MoveMoney(NodesTest):
             node = random.choice(nodes)
             node.kill()
             if len(nodes) > 1:
-                self.renew_reader(nodes, dead=node)
                 self.goes_on()
             node.start()
             if len(nodes) > 1:

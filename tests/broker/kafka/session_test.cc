@@ -137,6 +137,25 @@ TEST_F(KafkaSessionTest, OneFetchAtATime) {
   EXPECT_EQ(broker_.fetches[0].request.parts[0].topic.name, "b");
 }
 
+TEST_F(KafkaSessionTest, LeadersAreLookedUpAfterAWaitingFetch) {
+  const auto expect_waiting = [this](std::int16_t version, const auto& request) {
+    auto client = connect();
+    client->send(1, 4, fetch_of("a"));
+    client->send(2, version, request);
+    settle();
+    EXPECT_EQ(only_session().requests_in_progress(), 1U);
+    FakeBroker::answer(broker_.fetches, std::vector<FetchPartResult>(1));
+    settle();
+    EXPECT_EQ(client->replies().size() + only_session().requests_in_progress(), 2U) << "now it has started";
+    client->close();
+    settle();
+  };
+  expect_waiting(4, kafka::MetadataRequest{});
+  expect_waiting(4, kafka::FindCoordinatorRequest{});
+  expect_waiting(0, kafka::DescribeClusterRequest{});
+  expect_waiting(0, kafka::DescribeTopicPartitionsRequest{});
+}
+
 TEST_F(KafkaSessionTest, AClientThatDoesNotReadIsNotReadFrom) {
   auto client = connect();
   client->stop_reading();
@@ -185,6 +204,30 @@ TEST_F(KafkaSessionTest, WhatIsAnsweredAtOnceWithNothingMakesRoomForTheNext) {
   settle();
   EXPECT_EQ(client->replies(), std::vector<std::int32_t>{20});
   EXPECT_EQ(only_session().requests_in_progress(), 0U);
+}
+
+class KafkaSessionWithLargeOutputTest : public ListenerTest {
+ protected:
+  KafkaSessionWithLargeOutputTest() : ListenerTest({.max_requests_in_progress = 4, .max_output_bytes = 8 << 20}) {}
+};
+
+TEST_F(KafkaSessionWithLargeOutputTest, SilentRequestsThatEndDuringAWriteMakeRoomAfterIt) {
+  auto client = connect();
+  client->stop_reading();
+  client->send(1, 4, fetch_of("a"));
+  settle();
+  std::vector<FetchPartResult> results(1);
+  results[0].batches = {SharedBytes::take(batch_of(std::string(900'000, 'x')))};
+  FakeBroker::answer(broker_.fetches, std::move(results));
+  kafka::ProduceRequest nothing;
+  nothing.acks = 0;
+  for (int i = 2; i < 8; ++i) client->send(i, 9, nothing);
+  client->send(8, 2, kafka::ApiVersionsRequest{});
+  settle();
+  ASSERT_EQ(only_session().requests_in_progress(), 4U);
+  client->go_on_reading();
+  settle();
+  EXPECT_EQ(client->replies(), (std::vector<std::int32_t>{1, 8}));
 }
 
 TEST_F(KafkaSessionTest, AnErrorWithAcksZeroClosesWithoutAWarning) {
