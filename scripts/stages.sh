@@ -4,6 +4,7 @@
 stage_times=()
 failed_stages=()
 failed_logs=()
+idle_pids=() idle_names=() idle_logs=()
 
 stage() {  # NAME COMMAND...
   echo "=== $1 ($(date -u +%H:%M:%S))"
@@ -60,16 +61,28 @@ end_of_stages() {
   echo "=== all passed in $SECONDS s"
 }
 
-# The command gets only the processor time that the stages leave while they wait. `wait_for_idle_work` waits for it.
-start_idle_work() {  # COMMAND...
-  set -m
-  chrt --idle 0 "$@" &
-  idle_work=$!
-  set +m
-  trap 'kill -- -$idle_work 2>/dev/null || true' EXIT
+# Starts a stage that gets only the processor time which the others leave while they wait. It must not build in their directory.
+idle_stage() {  # NAME COMMAND...
+  local log
+  log=$(mktemp)
+  # Linux can share the cores between sessions before it looks at priorities, and each class of tests has its own session.
+  setsid sh -c '{ echo 19 >/proc/self/autogroup; } 2>/dev/null; exec chrt --idle 0 "$@"' sh "${@:2}" >"$log" 2>&1 &
+  idle_pids+=($!) idle_names+=("$1") idle_logs+=("$log")
+  trap 'kill -- "${idle_pids[@]/#/-}" 2>/dev/null || true' EXIT
 }
 
-wait_for_idle_work() {
-  wait "$idle_work" || return
-  trap - EXIT
+await_with_log() {  # PID LOG
+  local status=0
+  wait "$1" || status=$?
+  cat "$2" && rm "$2"
+  return $status
+}
+
+# The time of such a stage is what remained of it.
+finish_idle_stages() {
+  local nth
+  for nth in "${!idle_pids[@]}"; do
+    stage "the rest of ${idle_names[nth]}" await_with_log "${idle_pids[nth]}" "${idle_logs[nth]}"
+    unset 'idle_pids[nth]' 'idle_names[nth]' 'idle_logs[nth]'
+  done
 }

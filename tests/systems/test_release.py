@@ -75,6 +75,14 @@ class Release(unittest.TestCase):
         self.assertEqual(self.release(broken="./dev build tsan"), 1)
         self.assertRegex(self.last_line, "the rest of the builds$")
 
+    def test_idle_stages_run_beside_the_others_and_each_has_its_own_result(self):
+        os.mkfifo(self.root / "pipe")
+        self.assertEqual(self.run_script("bash", "-ec", """. scripts/stages.sh
+            idle_stage lint sh -c 'cat pipe; exit 3'; idle_stage seeds sh -c 'chrt -p $$'
+            stage tests sh -c 'echo a finding >pipe'; finish_idle_stages; end_of_stages"""), 1)
+        self.assertRegex(self.output, "(?s)=== the rest of lint .*a finding.*=== the rest of seeds .*SCHED_IDLE")
+        self.assertRegex(self.last_line, r"^=== FAILED after \d+ s: the rest of lint$")
+
     def test_a_named_stage_runs_alone(self):
         self.assertEqual(self.release("docs"), 0, self.output)
         self.assertEqual(self.calls, ["./dev docs"])
