@@ -64,7 +64,8 @@ class RunTests(unittest.TestCase):
 
     def test_without_a_name_the_first_tier_runs_and_names_the_whole_run(self):
         self.assertEqual(self.run_tests(), 0)
-        self.assertEqual(self.calls, ["build quick_test_programs unit_tests", "run_all --tier quick", "shard_test 5", "log_test"])
+        self.assertEqual(self.calls, ["build quick_test_programs unit_tests", "run_all --tier quick",
+                                      "shard_test 5 -*Simulation.*ForTheSameSeed", "log_test"])
         self.assertRegex(self.last_line, r"^./dev test: passed in .*: 2 runs of test programs and 1 process tests. ./dev test all ")
 
     def test_the_other_tiers(self):

@@ -1,8 +1,10 @@
 """Each test of the repository is in a tier, and the tables of the tiers name only what exists."""
+import fnmatch
 import json
 import os
 import pathlib
 import re
+import runpy
 import subprocess
 import sys
 import unittest
@@ -48,6 +50,13 @@ class Tiers(unittest.TestCase):
         self.assertEqual([path for path in files("*_test.cc") if f'"{path}"' not in built], [])
         fuzzers = (ROOT / "tests/fuzz/CMakeLists.txt").read_text()
         self.assertEqual([path for path in files("*_fuzz.cc") if f"sluice_fuzz({path.stem} " not in fuzzers], [])
+
+    def test_each_test_with_seeds_gets_more_of_them_in_ci(self):
+        filters = [tests for _, tests in runpy.run_path(str(ROOT / "scripts/sim"))["SIMULATORS"].values()]
+        names = [".".join(re.findall(r"TEST\w*\((\w+), (\w+)\)", before)[-1])
+                 for path in files("*_test.cc") for before in path.read_text().split("asked_seeds(")[:-1]]
+        self.assertGreater(len(names), 5)
+        self.assertEqual([name for name in names if not any(fnmatch.fnmatchcase(name, tests) for tests in filters)], [])
 
     def test_each_folder_of_a_chosen_stage_exists(self):
         folders = " ".join(re.findall(r"(?m)^\w+ +\|.*\|(.*)$", (ROOT / ".ci/stages").read_text())).split()

@@ -9,6 +9,7 @@
 #include <tuple>
 
 #include "protocol/base/byte_sizes.h"
+#include "tests/sim/seeds/asked_seeds.h"
 
 namespace sluice::broker {
 namespace {
@@ -412,7 +413,7 @@ struct Sender final : ConnectionMemory::Account {
 };
 
 TEST(ConnectionMemoryModel, EverybodyGetsOnWhateverTheOrder) {
-  for (unsigned seed = 0; seed < 300; ++seed) {
+  for (const std::uint64_t seed : sim::asked_seeds(300)) {
     std::mt19937 random(seed);
     bool wake = false;
     const auto memory = std::make_shared<ConnectionMemory>(256 * kKiB, kKiB,

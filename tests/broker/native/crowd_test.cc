@@ -10,6 +10,7 @@
 #include "protocol/base/byte_sizes.h"
 #include "tests/broker/kafka/harness.h"
 #include "tests/broker/native/harness.h"
+#include "tests/sim/seeds/asked_seeds.h"
 
 namespace sluice::broker {
 namespace {
@@ -166,7 +167,7 @@ class Crowd {
 };
 
 TEST(ConnectionCrowd, EverybodyGetsOnInALittleMemory) {
-  for (std::uint64_t seed = 1; seed <= 60; ++seed) EXPECT_EQ(Crowd(seed).run(), "") << "seed " << seed;
+  for (const std::uint64_t seed : sim::asked_seeds(60)) EXPECT_EQ(Crowd(seed).run(), "") << "seed " << seed;
 }
 
 struct CrowdedListener : ListenerTest {

@@ -3,9 +3,9 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <cstdlib>
 
 #include "tests/broker/shard/shard_machine.h"
+#include "tests/sim/seeds/asked_seeds.h"
 
 namespace sluice::broker {
 namespace {
@@ -306,9 +306,10 @@ void run_history(std::uint64_t seed) {
 }
 
 TEST(ShardRuns, HistoriesWithPowerLossKeepWhatWasAcknowledged) {
-  const char* const asked = std::getenv("SLUICE_SIM_SEEDS");
-  const std::uint64_t seeds = asked == nullptr ? 150 : std::strtoull(asked, nullptr, 10);
-  for (std::uint64_t seed = 1; seed <= seeds && !HasFailure(); ++seed) run_history(seed);
+  for (const std::uint64_t seed : sim::asked_seeds(150)) {
+    run_history(seed);
+    if (HasFailure()) return;
+  }
 }
 
 }  // namespace

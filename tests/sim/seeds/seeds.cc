@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "protocol/base/log.h"
+#include "tests/sim/seeds/asked_seeds.h"
 
 namespace sluice::sim {
 namespace {
@@ -25,11 +26,6 @@ void limit_seconds(unsigned seconds) {
   limit.it_value.tv_sec = seconds;
   ::setitimer(ITIMER_PROF, &limit, nullptr);
   ::alarm(12 * seconds);
-}
-
-std::uint64_t number_from(const char* name, std::uint64_t otherwise) {
-  const char* text = std::getenv(name);
-  return text == nullptr ? otherwise : std::strtoull(text, nullptr, 10);
 }
 
 /// A failed CHECK ends the process, and so does the time limit for a seed. This handler prints the seed in both cases.

@@ -3,8 +3,8 @@
 // recovery. After each crash, everything that was reported durable must exist, and the log must be a prefix of the
 // appended entries. Only after flipped bits may recovery refuse instead. SLUICE_SIM_SEEDS is the number of seeds (200);
 // SLUICE_SIM_FIRST_SEED is the first one.
-#include <cstdlib>
 
+#include "tests/sim/seeds/asked_seeds.h"
 #include "tests/storage/journal/journal_world.h"
 
 namespace sluice::storage {
@@ -328,12 +328,9 @@ class Model {
 };
 
 TEST(JournalModel, NothingDurableIsEverLost) {
-  const char* from = std::getenv("SLUICE_SIM_FIRST_SEED");
-  const char* many = std::getenv("SLUICE_SIM_SEEDS");
-  const std::uint64_t first = from ? std::strtoull(from, nullptr, 10) : 1;
-  const std::uint64_t seeds = many ? std::strtoull(many, nullptr, 10) : 200;
+  const auto seeds = sim::asked_seeds(200);
   int refused = 0;
-  for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
+  for (const std::uint64_t seed : seeds) {
     SCOPED_TRACE("SLUICE_SIM_SEEDS=1 SLUICE_SIM_FIRST_SEED=" + std::to_string(seed));
     Model model(seed);
     model.run();
@@ -342,7 +339,7 @@ TEST(JournalModel, NothingDurableIsEverLost) {
       FAIL() << "failed with seed " << seed;
     }
   }
-  if (seeds >= 100) {
+  if (seeds.size() >= 100) {
     EXPECT_GT(refused, 0) << "no rot was ever found";
   }
 }

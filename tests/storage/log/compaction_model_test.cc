@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 
 #include <array>
-#include <cstdlib>
 
+#include "tests/sim/seeds/asked_seeds.h"
 #include "tests/storage/log/keyed_log.h"
 
 namespace sluice::storage {
@@ -136,13 +136,10 @@ class KeyedHistory {
 };
 
 TEST(CompactionModel, RandomHistories) {
-  const char* from = std::getenv("SLUICE_SIM_FIRST_SEED");
-  const char* count = std::getenv("SLUICE_SIM_SEEDS");
-  const std::uint64_t first = from ? std::strtoull(from, nullptr, 10) : 1;
-  const std::uint64_t seeds = count ? std::strtoull(count, nullptr, 10) : 50;
-  for (std::uint64_t seed = first; seed < first + seeds && !HasFailure(); ++seed) {
+  for (const std::uint64_t seed : sim::asked_seeds(50)) {
     SCOPED_TRACE("SLUICE_SIM_SEEDS=1 SLUICE_SIM_FIRST_SEED=" + std::to_string(seed));
     KeyedHistory(seed).run(250);
+    if (HasFailure()) return;
   }
 }
 

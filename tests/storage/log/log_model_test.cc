@@ -2,9 +2,9 @@
 // number of seeds (200); SLUICE_SIM_FIRST_SEED is the first one. A failure prints its seed.
 #include <gtest/gtest.h>
 
-#include <cstdlib>
 #include <string>
 
+#include "tests/sim/seeds/asked_seeds.h"
 #include "tests/storage/log/log_machine.h"
 
 namespace sluice::storage {
@@ -173,11 +173,7 @@ class History {
 };
 
 TEST(LogModel, RandomHistories) {
-  const char* from = std::getenv("SLUICE_SIM_FIRST_SEED");
-  const char* count = std::getenv("SLUICE_SIM_SEEDS");
-  const std::uint64_t first = from ? std::strtoull(from, nullptr, 10) : 1;
-  const std::uint64_t seeds = count ? std::strtoull(count, nullptr, 10) : 200;
-  for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
+  for (const std::uint64_t seed : sim::asked_seeds(200)) {
     SCOPED_TRACE("SLUICE_SIM_SEEDS=1 SLUICE_SIM_FIRST_SEED=" + std::to_string(seed));
     History(seed).run(150);
     if (testing::Test::HasFailure()) return;

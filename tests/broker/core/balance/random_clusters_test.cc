@@ -1,9 +1,9 @@
 // Clusters of up to 64 nodes with unequal disks, shards and zones live through random events and skewed, shifting loads.
-// Then the load stays steady apart from some noise, and the planner must stop. SLUICE_PLAN_SEEDS sets the number of runs.
-#include <cstdlib>
+// Then the load stays steady apart from some noise, and the planner must stop.
 #include <random>
 
 #include "tests/broker/core/balance/model_cluster.h"
+#include "tests/sim/seeds/asked_seeds.h"
 
 namespace sluice::broker {
 namespace {
@@ -88,11 +88,10 @@ class RandomCluster : public ModelCluster {
 };
 
 TEST(RandomClusters, KeepTheirZonesAndComeToRest) {
-  const char* const wanted = std::getenv("SLUICE_PLAN_SEEDS");
-  const auto seeds = wanted != nullptr ? std::stoul(wanted) : 40;
-  for (unsigned seed = 0; seed < seeds && !HasFailure(); ++seed) {
+  for (const std::uint64_t seed : sim::asked_seeds(40)) {
+    if (HasFailure()) return;
     SCOPED_TRACE(::testing::Message() << "seed " << seed);
-    RandomCluster cluster(seed);
+    RandomCluster cluster(static_cast<unsigned>(seed));
     cluster.live();
     ASSERT_TRUE(cluster.settles(1'000, 1min)) << cluster.said();
     for (int rounds = 0; cluster.run_steadily(8, 0) > 0; ++rounds) ASSERT_LT(rounds, 20);
