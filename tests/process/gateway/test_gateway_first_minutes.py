@@ -63,7 +63,10 @@ class FirstMinutes(CliTest):
     def routes_for_everybody(self, block):
         gateway, service, *routes, get, listen, post, webhook, status = commands_of(block)
         self.sees(self.type(gateway), "ready listen=127.0.0.1:8000")
-        for command in (service, *routes):
+        self.type(service)
+        # A call before a service is up raises a problem, and the status has that until the gateway's next report.
+        self.sees(lambda: self.type("sluice service resolve orders || true"), ":8080")
+        for command in routes:
             self.type(command)
         self.sees(lambda: self.type(get), "order 17")
         self.await_route("/live")
@@ -81,7 +84,7 @@ class FirstMinutes(CliTest):
         for command in changes:
             self.type(command)
         self.await_route("/my/orders")
-        self.type("sluice reply orders.price --echo &")
+        self.sees(self.type("sluice reply orders.price --echo 2>&1 &"), "serving 'orders.price'")
         self.sees(lambda: self.type(f"curl -H 'Authorization: Bearer {secret}' -d apples localhost:8000/price"), "apples")
         self.assertIn(" 401 ", self.type("curl -i localhost:8000/price"))
         self.customers_see_their_own_records()
