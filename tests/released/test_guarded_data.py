@@ -69,17 +69,17 @@ class ReleasedGuardedData(BrokerTest):
         self.is_as_it_was(third)
         self.takes_changes(third)
 
-    def rises_from_level_1_to_3(self):
+    def rises_from_level_1_to_4(self):
         first, _, third = self.site.nodes[:3]
         self.assertEqual(self.site.status(first)["level"], 1)
         self.site.finish_upgrade()
-        self.assertEqual(self.site.status(first)["level"], 3)
+        self.assertEqual(self.site.status(first)["level"], 4)
         self.is_as_it_was(third)
         self.takes_changes(third)
 
     def test_a_stopped_cluster_skips_a_release(self):
         self.open("cluster", 3, "b11f1df", next_release())
-        self.rises_from_level_1_to_3()
+        self.rises_from_level_1_to_4()
 
     def test_five_nodes_skip_a_level_one_by_one_and_copy_nothing(self):
         nodes = self.open("cluster", 3, "b11f1df")
@@ -95,7 +95,7 @@ class ReleasedGuardedData(BrokerTest):
                 node.program = next_release()
                 node.restart()
                 self.site.await_whole()
-            self.rises_from_level_1_to_3()
+            self.rises_from_level_1_to_4()
         for node in nodes:
             self.assertIn(len(groups_on_disk(node) & set(range(1, 9))), (4, 5, 6))
 

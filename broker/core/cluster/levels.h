@@ -14,7 +14,7 @@
 namespace sluice::broker {
 
 /// The level of this release.
-inline constexpr std::uint32_t kLevel = 2;
+inline constexpr std::uint32_t kLevel = 3;
 /// From this level on, consumer groups may be muted.
 inline constexpr std::uint32_t kLevelOfMutedGroups = 2;
 /// From this level on, the cluster may have defaults for topics, and a node follows the row of its log level.
@@ -39,6 +39,10 @@ inline constexpr std::uint32_t kLevelOfMeshCas = 2;
 inline constexpr std::uint32_t kLevelOfGroupRows = 2;
 /// From this level on, replicas repair their damaged segments.
 inline constexpr std::uint32_t kLevelOfRepairs = 2;
+/// From this level on, a user's limits may bound connections, partitions and stored bytes.
+inline constexpr std::uint32_t kLevelOfUserLimits = 3;
+/// From this level on, jobs that wait for their key may leave the memory.
+inline constexpr std::uint32_t kLevelOfSpooledKeys = 3;
 
 /// Whether a program of level `own` can be a member. A cluster's level of 0 is not known yet. Errors: unsupported.
 Result<void> check_level(std::uint32_t cluster, std::uint32_t own);

@@ -46,8 +46,8 @@ TEST_F(TransactionHandlers, TheFeatureFollowsTheLevelAndHidesItsMinimumFromOlder
                       std::ranges::count(told.finalized_features, kafka::FinalizedFeature{"transaction.version", 2, 2}),
                       told.finalized_features_epoch);
   };
-  EXPECT_EQ(offered(4), std::tuple(1, 1, 2));
-  EXPECT_EQ(offered(3), std::tuple(0, 1, 2));
+  EXPECT_EQ(offered(4), std::tuple(1, 1, 3));
+  EXPECT_EQ(offered(3), std::tuple(0, 1, 3));
   ASSERT_TRUE(broker_.view.apply_row(kLevelKey, encode_number_row(1), 99));
   EXPECT_EQ(offered(4), std::tuple(0, 0, 1));
 }

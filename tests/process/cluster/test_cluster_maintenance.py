@@ -75,13 +75,13 @@ class Maintenance(NodesTest):
         install(next_release(), *self.nodes)
         third.terminate()
         self.ok("cluster", "upgrade", "--finish")
-        self.assertEqual(self.status(first)["level"], 3)
+        self.assertEqual(self.status(first)["level"], 4)
         third.program = older
         for _ in range(2):  # it learns of the level from the others, and then knows it
             third.launch()
             self.assertNotEqual(third.end_status(30), 0)
             self.assertIn("install the release of the other nodes", third.log()[-300:])
-        self.refused("cluster", "join", "--broker", str(self.machine().data), given=self.at(first, "cluster", "invite").out, says=["knows only level 2"])
+        self.refused("cluster", "join", "--broker", str(self.machine().data), given=self.at(first, "cluster", "invite").out, says=["knows only level 3"])
         self.load.check(first)
 
     def test_a_node_that_is_restored_from_an_old_copy_catches_up(self):
