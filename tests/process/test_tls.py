@@ -1,6 +1,7 @@
 """TLS on the ports of a real broker, with its own CA and with the operator's files, and the admin socket."""
 import json
 import os
+import pathlib
 import re
 import shutil
 import signal
@@ -76,6 +77,13 @@ class OwnCertificate(TlsTest):
             self.assertEqual(stat.S_IMODE((node.data / "tls" / name).stat().st_mode), 0o600)
         self.assertNotIn("PRIVATE", (node.data / "tls" / "ca.pem").read_text() + node.log())
         self.assertEqual(node.terminate()[0], 0)
+
+    def test_handshakes_do_not_yield_to_other_programs(self):
+        node = self.broker()
+        presented(node.port)
+        priorities = {os.getpriority(os.PRIO_PROCESS, int(name.parent.name))
+                      for name in pathlib.Path(f"/proc/{node.process.pid}/task").glob("*/comm") if name.read_text() == "handshakes\n"}
+        self.assertEqual(priorities, {os.getpriority(os.PRIO_PROCESS, node.process.pid)})
 
     def test_kcat_produces_and_consumes_megabytes(self):
         node = self.broker()

@@ -1,8 +1,6 @@
 #include "protocol/transport/net/handshake_thread.h"
 
 #include <pthread.h>
-#include <sys/resource.h>
-#include <unistd.h>
 
 #include <utility>
 
@@ -36,10 +34,7 @@ void HandshakeThread::run(Job job) {
 }
 
 void HandshakeThread::serve() {
-  // On a core that a shard keeps busy, this priority still gets a tenth of the time. So clients can connect.
-  constexpr int kNice = 10;
   ::pthread_setname_np(::pthread_self(), "handshakes");
-  ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), kNice);
   for (;;) {
     std::unique_lock lock(mutex_);
     changed_.wait(lock, [this] { return next_ || ending_; });

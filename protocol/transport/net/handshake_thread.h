@@ -1,7 +1,8 @@
 // A thread beside a loop that computes the steps of its TLS handshakes. A step takes 0.3 to 4 ms, and anybody can
 // ask for one. On the loop, each step would delay all other clients by that long.
 //
-// Invariants: the thread starts with the first job, and has a lower priority than the loop's. It has one job at a time.
+// Invariants: the thread starts with the first job, and has one job at a time. It keeps the loop's priority, because a
+// lower one yields to all other programs, too, and then nobody can connect to a busy machine.
 // Thread safety: the loop's thread. Owner: a TlsServer. Only the .cc files of this folder include this.
 #pragma once
 
