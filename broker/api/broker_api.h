@@ -70,7 +70,8 @@ struct ProducePartResult {
   Offset base_offset{-1};
   std::int64_t append_time_ms = -1;  ///< only with LogAppendTime
   Offset log_start_offset{-1};
-  bool memory = false;  ///< the topic is a memory topic: the records are on no disk
+  bool memory = false;                     ///< the topic is a memory topic: the records are on no disk
+  std::vector<std::int32_t> keyless = {};  ///< the indexes of the records for which a compacted topic refused the batch
 };
 
 struct FetchPart {

@@ -87,6 +87,8 @@ void fill_in(kafka::ProduceResponse& response, const std::vector<ProducePartResu
       if (result.error) {
         entry.error_code = call.code(*result.error);
         entry.error_message = result.error->message;
+        for (const std::int32_t index : result.keyless)
+          entry.record_errors.push_back({index, "a record of a compacted topic needs a key"});
         entry.current_leader = hints.hint(produced_topic(topic), entry.index, entry.error_code);
         continue;
       }

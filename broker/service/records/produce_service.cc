@@ -9,7 +9,7 @@
 
 namespace sluice::broker {
 
-Result<ProduceService::Item> ProduceService::prepare(const ProduceRequest& request, std::size_t nth,
+Result<ProduceService::Item> ProduceService::prepare(const ProduceRequest& request, std::size_t nth, Call& call,
                                                      ShardId& shard) const {
   const ProducePart& part = request.parts[nth];
   auto route = context_.route(part.topic, part.partition);
@@ -33,8 +33,12 @@ Result<ProduceService::Item> ProduceService::prepare(const ProduceRequest& reque
     return fail(Errc::invalid_record, "a memory topic takes no transactions: use a topic on disk");
   if (request.restores && (header->idempotent() || settings.storage == TopicStorage::memory))
     return fail(Errc::invalid_record, "a restored batch has no producer, and goes to a topic on disk");
-  if (settings.compacts() && !request.restores)
-    if (auto keyed = storage::check_keys(*header, part.batch); !keyed) return fail(keyed.error());
+  if (settings.compacts() && !request.restores) {
+    std::vector<std::int32_t>& keyless = call.results[nth].keyless;
+    const auto keyed = storage::check_keys(*header, part.batch, call.keyless_room, keyless);
+    call.keyless_room -= keyless.size();
+    if (!keyed) return fail(keyed.error());
+  }
   shard = route->shard;
   const bool when_durable = request.acks == Acks::leader && !header->transactional();
   Item item{nth, route->group, {route->id, *header, part.batch, when_durable, {}}};
@@ -73,7 +77,7 @@ void ProduceService::produce(ProduceRequest request, const CallerPtr& caller,
   std::vector<Answer> refused;
   for (std::size_t nth = 0; nth < request.parts.size(); ++nth) {
     ShardId shard;
-    auto item = prepare(request, nth, shard);
+    auto item = prepare(request, nth, *call, shard);
     if (!item) {
       refused.push_back({nth, fail(item.error())});
       continue;

@@ -34,6 +34,8 @@ class ProduceService {
     UniqueFunction<void(std::vector<ProducePartResult>)> done;
     bool told = false;  ///< `done` was called
     std::vector<bool> answered;
+    /// So many more records without a key may be named. The limit bounds the reply to a small compressed request.
+    std::size_t keyless_room = 10'000;
     // These two are constant, and the shards of the partitions read them.
     std::string transactional_id;
     TransactionVersion transaction_version{};
@@ -51,7 +53,7 @@ class ProduceService {
   /// Shuts older releases out first. `what` names the feature, and must be a literal.
   void allow_and_produce(ProduceRequest request, const CallerPtr& caller, std::string_view what,
                          UniqueFunction<void(std::vector<ProducePartResult>)> done);
-  Result<Item> prepare(const ProduceRequest& request, std::size_t nth, ShardId& shard) const;
+  Result<Item> prepare(const ProduceRequest& request, std::size_t nth, Call& call, ShardId& shard) const;
   void append_local(std::vector<Item> items, const Call& call, const Caller* user,
                     UniqueFunction<void(std::vector<Answer>)> done);
   void take_answers(const std::shared_ptr<Call>& call, std::vector<Answer> answers);

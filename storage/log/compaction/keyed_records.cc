@@ -34,23 +34,27 @@ std::vector<std::byte> with_records(ByteSpan batch, ByteSpan records, std::int32
 
 }  // namespace
 
-Result<void> check_keys(const BatchHeader& header, ByteSpan batch) {
+Result<void> check_keys(const BatchHeader& header, ByteSpan batch, std::size_t most,
+                        std::vector<std::int32_t>& keyless) {
   constexpr std::size_t kMostKeptBytes = 256U << 10;
   thread_local std::vector<std::byte> unpacked;
-  std::int32_t keyed = 0;
-  const auto read = unpack_keyed(header, batch, unpacked, [&keyed](const RecordView& record) {
-    keyed += record.key ? 1 : 0;
-    return record.key.has_value();
+  std::int32_t nth = 0;
+  std::optional<std::int32_t> first;
+  const auto read = unpack_keyed(header, batch, unpacked, [&](const RecordView& record) {
+    if (!record.key && !first) first = nth;
+    if (!record.key && keyless.size() < most) keyless.push_back(nth);
+    ++nth;
+    return !first || keyless.size() < most;
   });
   if (unpacked.capacity() > kMostKeptBytes) unpacked = std::vector<std::byte>();
   if (!read)
     return fail(Errc::invalid_record, fmt::format("the topic is compacted, and the keys of this batch can't be read "
                                                   "({}); send valid batches that unpack to at most {} MiB",
                                                   read.error().message, kMostUnpackedBytes >> 20));
-  if (keyed < header.record_count)
+  if (first)
     return fail(
         Errc::invalid_record,
-        fmt::format("the topic is compacted, and record {} of the batch has no key; give each record a key", keyed));
+        fmt::format("the topic is compacted, and record {} of the batch has no key; give each record a key", *first));
   return {};
 }
 

@@ -14,8 +14,10 @@ namespace sluice::storage {
 inline constexpr std::size_t kMostUnpackedBytes = 64U << 20;
 inline constexpr std::int32_t kMostKeyedRecords = 1 << 20;
 
-/// Checks that a compacted topic may take the batch. Errors: invalid_record.
-Result<void> check_keys(const BatchHeader& header, ByteSpan batch);
+/// Checks that a compacted topic may take the batch. `keyless` gets the indexes of the first `most` records without
+/// a key. Errors: invalid_record.
+Result<void> check_keys(const BatchHeader& header, ByteSpan batch, std::size_t most,
+                        std::vector<std::int32_t>& keyless);
 
 struct KeyedRecord {
   Offset offset;

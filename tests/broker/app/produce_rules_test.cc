@@ -47,6 +47,20 @@ class ProduceRules : public RulesNode {
   }
 };
 
+TEST_F(ProduceRules, ACompactedTopicNamesEachRecordWithoutAKey) {
+  create("table", {{"cleanup.policy", "compact"}});
+  BatchBuilder builder({.codec = Codec::zstd});
+  for (int nth = 0; nth < 30; ++nth)
+    builder.add(now_ms(), nth % 10 == 3 ? std::nullopt : std::optional(as_bytes("key")), as_bytes("value"));
+  const auto reply = produce("table", builder.build());
+  EXPECT_EQ(reply.error_code, ErrorCode::invalid_record);
+  std::string named;
+  for (const auto& error : reply.record_errors) named += fmt::format("{} ", error.batch_index);
+  EXPECT_EQ(named, "3 13 23 ");
+  EXPECT_EQ(produce("table", batch(now_ms(), {}, 10'001)).record_errors.size(), 10'000U);
+  EXPECT_TRUE(batches("table").empty());
+}
+
 TEST_F(ProduceRules, WhatIsRefusedAndHow) {
   create("log", {{"max.message.bytes", "200"}});
   const auto good = batch_now();
