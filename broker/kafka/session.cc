@@ -242,7 +242,15 @@ void KafkaSession::has_effect(const Slot& slot) {
 
 void KafkaSession::refuse(std::uint64_t, const std::string& reason) { Connection::refuse(reason); }
 
-void KafkaSession::hang_up(std::uint64_t, const std::string& reason) { Connection::hang_up(reason); }
+void KafkaSession::hang_up(std::uint64_t sequence, const std::string& reason) {
+  if (is_closed() || slots_[sequence - first_sequence_].api != kafka::ApiKey::produce)
+    return Connection::hang_up(reason);
+  // A Produce with acks=0 expects no reply, so the other requests under way can still get theirs in order.
+  ++context_->stats->connections_failed;
+  log_failure(LogLevel::info, reason);
+  drain();
+  complete(sequence, {});
+}
 
 std::vector<SharedBytes> KafkaSession::take_output() {
   std::vector<SharedBytes> pieces;

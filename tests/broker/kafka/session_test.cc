@@ -243,6 +243,21 @@ TEST_F(KafkaSessionTest, AnErrorWithAcksZeroClosesWithoutAWarning) {
   EXPECT_TRUE(logged_warnings().empty());
 }
 
+TEST_F(KafkaSessionTest, AnErrorWithAcksZeroClosesAfterTheEarlierReplies) {
+  auto client = connect();
+  kafka::ProduceRequest refused = produce_of(batch_, 0);
+  refused.topic_data[0].partition_data[0].records.reset();
+  client->send(1, 9, produce_of(batch_));
+  client->send(2, 9, refused);
+  client->send(3, 9, produce_of(batch_));
+  settle();
+  ASSERT_EQ(broker_.produces.size(), 1U) << "nothing starts after the refusal";
+  FakeBroker::answer(broker_.produces, produced_at(0));
+  settle();
+  EXPECT_EQ(client->replies(), std::vector<std::int32_t>{1});
+  EXPECT_TRUE(client->ended());
+}
+
 TEST_F(KafkaSessionTest, AReplyForAConnectionThatHasGoneGoesNowhere) {
   auto client = connect();
   client->send(1, 9, produce_of(batch_));
