@@ -178,6 +178,10 @@ Result<void> check_stored_name(Text name) {
                 fmt::format("{:?}: Sluice has no dead letter topics. Dead jobs stay in their queue: `sluice queue peek "
                             "--dead` shows them, and `sluice queue redrive` runs them again",
                             shown));
+  if (name.starts_with("consumer."))
+    return fail(Errc::config, fmt::format("{:?}: a consumer group has no settings of its own. The broker's setting "
+                                          "groups.session_timeout_ms gives the session of all members",
+                                          shown));
   if (name.starts_with("share.") && name == shown &&
       name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789._-") == Text::npos)
     return {};

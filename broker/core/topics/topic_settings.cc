@@ -158,6 +158,11 @@ std::string get_only(const TopicSettings&) {
   return std::string(only);
 }
 
+template <const std::string_view& only>
+Result<void> keep_only(TopicSettings& settings, std::string_view name, std::string_view value) {
+  return set_only<only>(settings, name, value).map([&] { keep_text(settings, name, only); });
+}
+
 Result<void> set_min_insync_replicas(TopicSettings& settings, std::string_view name, std::string_view value) {
   if (value != "1" && value != "2")
     return refused(name, value, "only '1' or '2', since a write is acknowledged when a majority of three has it");
@@ -215,6 +220,8 @@ constexpr std::array kSettings{
             "Kept for Kafka's tools: nothing is compressed here.", "3"},
     Setting{kDeleteRetention, 0, SettingType::int64, keep_compaction, nullptr,
             "How long a tombstone stays after compaction has removed the older values of its key.", "86400000"},
+    Setting{"errors.deadletterqueue.group.enable", 0, SettingType::boolean, keep_only<kFalse>, nullptr,
+            "Whether share groups may write dead letters here: dead jobs stay in their queue instead.", kFalse},
     Setting{"file.delete.delay.ms", 0, SettingType::int64, keep<SettingType::int64>, nullptr,
             "Kept for Kafka's tools: here files go with the next checkpoint.", "60000"},
     Setting{"flush.messages", 0, SettingType::int64, keep<SettingType::int64>, nullptr,
@@ -234,13 +241,15 @@ constexpr std::array kSettings{
             "With tiered storage, which there is not, how long records stay on the broker's own disk."},
     Setting{kMaxLag, 0, SettingType::int64, keep_compaction, nullptr,
             "Compaction begins at the latest when a record has waited for this long.", "9223372036854775807"},
+    Setting{"max.decompressed.message.bytes", 0, SettingType::int32, keep<SettingType::int32>, nullptr,
+            "Kept for Kafka's tools: the broker has its own limits for unpacking batches.", "2147483639"},
     Setting{
         "max.message.bytes", 1U << 2, SettingType::int32,
         set_number<&TopicSettings::max_message_bytes, kKafkasSize, kMessage>,
         get_number<&TopicSettings::max_message_bytes>,
         "The largest record batch that is taken, in bytes; never more than 32 MiB, or than requests may have here."},
-    Setting{"message.downconversion.enable", 1U << 18, SettingType::boolean, set_only<kTrue>, get_only<kTrue>,
-            "Kafka's conversion of batches for old clients; those that are served here need none."},
+    Setting{"message.downconversion.enable", 1U << 18, SettingType::boolean, keep<SettingType::boolean>,
+            get_only<kTrue>, "Kafka's conversion of batches for old clients; those that are served here need none."},
     Setting{"message.format.version", 0, SettingType::text, keep<SettingType::text>, nullptr,
             "Kept for the tools of Kafka before 4.0: batches have the format of 0.11 and later.", "3.0-IV1"},
     Setting{"message.timestamp.after.max.ms", 1U << 8, SettingType::int64,
@@ -267,6 +276,10 @@ constexpr std::array kSettings{
             "Replicas that must have a record before acks=all is answered; a topic has one replica."},
     Setting{"preallocate", 0, SettingType::boolean, keep<SettingType::boolean>, nullptr,
             "Kept for Kafka's tools: room for segments is the broker's choice.", "false"},
+    Setting{"remote.copy.lag.bytes", 0, SettingType::int64, keep<SettingType::int64>, nullptr,
+            "Kept for Kafka's tools: there is no tiered storage.", "-1"},
+    Setting{"remote.copy.lag.ms", 0, SettingType::int64, keep<SettingType::int64>, nullptr,
+            "Kept for Kafka's tools: there is no tiered storage.", "0"},
     Setting{"remote.log.copy.disable", 1U << 28, SettingType::boolean, set_only<kFalse>, get_only<kFalse>,
             "With tiered storage, which there is not, whether nothing more goes there."},
     Setting{"remote.log.delete.on.disable", 1U << 29, SettingType::boolean, set_only<kFalse>, get_only<kFalse>,

@@ -77,12 +77,27 @@ TEST(TopicSettings, KafkasDefaultsAreTaken) {
   }
 }
 
+TEST(TopicSettings, HarmlessValuesOfOtherKafkaVersionsAreStoredAndRemoved) {
+  for (const auto& [name, value] : {std::pair("max.decompressed.message.bytes", "1000000"),
+                                    {"remote.copy.lag.ms", "5"},
+                                    {"remote.copy.lag.bytes", "0"},
+                                    {"message.downconversion.enable", "false"}}) {
+    TopicSettings settings;
+    ASSERT_TRUE(set_topic_setting(settings, name, value)) << name;
+    const auto described = describe_topic_settings(settings);
+    EXPECT_EQ(std::ranges::find(described, name, &TopicSettingText::name)->value, value);
+    ASSERT_TRUE(set_topic_setting(settings, name, std::nullopt));
+    EXPECT_TRUE(std::ranges::all_of(describe_topic_settings(settings), &TopicSettingText::is_default)) << name;
+  }
+}
+
 TEST(TopicSettings, WhatWouldPromiseSomethingElseIsRefused) {
-  constexpr std::pair<std::string_view, std::string_view> kPromises[] = {{"min.insync.replicas", "3"},
-                                                                         {"remote.storage.enable", "true"},
-                                                                         {"unclean.leader.election.enable", "true"},
-                                                                         {"message.downconversion.enable", "false"},
-                                                                         {"local.retention.ms", "1000"}};
+  constexpr std::pair<std::string_view, std::string_view> kPromises[] = {
+      {"min.insync.replicas", "3"},
+      {"remote.storage.enable", "true"},
+      {"unclean.leader.election.enable", "true"},
+      {"errors.deadletterqueue.group.enable", "true"},
+      {"local.retention.ms", "1000"}};
   for (const auto& [name, value] : kPromises) set_error(name, value);
 }
 
@@ -195,6 +210,7 @@ TEST(TopicSettings, DescribesAllAndTellsDefaultsApart) {
             "compression.type=producer\n"
             "compression.zstd.level=3\n"
             "delete.retention.ms=86400000\n"
+            "errors.deadletterqueue.group.enable=false\n"
             "file.delete.delay.ms=60000\n"
             "flush.messages=9223372036854775807\n"
             "flush.ms=9223372036854775807\n"
@@ -204,6 +220,7 @@ TEST(TopicSettings, DescribesAllAndTellsDefaultsApart) {
             "local.retention.bytes=-2\n"
             "local.retention.ms=-2\n"
             "max.compaction.lag.ms=9223372036854775807\n"
+            "max.decompressed.message.bytes=2147483639\n"
             "max.message.bytes=1048588\n"
             "message.downconversion.enable=true\n"
             "message.format.version=3.0-IV1\n"
@@ -215,6 +232,8 @@ TEST(TopicSettings, DescribesAllAndTellsDefaultsApart) {
             "min.compaction.lag.ms=0\n"
             "min.insync.replicas=1\n"
             "preallocate=false\n"
+            "remote.copy.lag.bytes=-1\n"
+            "remote.copy.lag.ms=0\n"
             "remote.log.copy.disable=false\n"
             "remote.log.delete.on.disable=false\n"
             "remote.storage.enable=false\n"

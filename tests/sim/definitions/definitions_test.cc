@@ -48,6 +48,10 @@ TEST_F(QueueDefinitions, AWrongPartChangesNothing) {
         "backoff=5", "backoff=1s,x", "timeout=60", "keep=", "isolation=none", "colour=blue"})
     EXPECT_EQ(create({"+t", word}), "config") << word;
   EXPECT_EQ(create({"per_key=1", "keep=false"}), "config");
+  EXPECT_NE(edit(edit_of(QueueEdit::Kind::configure, "q", {"consumer.session.timeout.ms=50000"}))
+                .error()
+                .message.find("groups.session_timeout_ms"),
+            std::string::npos);
   EXPECT_NE(edit(edit_of(QueueEdit::Kind::configure, "q", {"errors.deadletterqueue.topic.name=d"}))
                 .error()
                 .message.find("redrive"),
