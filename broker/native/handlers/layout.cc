@@ -149,7 +149,12 @@ void fill_topic(const NativeCall& call, const TopicInfo& topic, bool with_settin
 
 void handle_layout(NativeCallPtr call) {
   auto asked = call->parse_short<native::pb::Layout>();
-  if (!asked || call->offloaded(partitions_told(call->cluster(), *asked))) return;
+  if (!asked) return;
+  if (const std::size_t most = call->context().settings.max_patterns;
+      static_cast<std::size_t>(asked->patterns_size()) > most)
+    return call->fail(Errc::limit_reached, fmt::format("LAYOUT: it has {} patterns, and {} are allowed, a fixed limit",
+                                                       asked->patterns_size(), most));
+  if (call->offloaded(partitions_told(call->cluster(), *asked))) return;
   std::vector<CreateTopicRequest> missing = to_create(*call, *asked);
   if (missing.empty()) return answer_layout(*call, *asked);
   std::vector<std::string> names;

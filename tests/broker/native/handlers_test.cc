@@ -59,6 +59,14 @@ TEST_F(NativeHandlersTest, LayoutFindsTopicsByPatternAndEachOnce) {
   EXPECT_EQ(ask_in_vain(FrameKind::layout, asked).code(), 103U);
 }
 
+TEST_F(NativeHandlersTest, LayoutTakesAsManyPatternsAsASubscription) {
+  pb::Layout asked;
+  for (int nth = 0; nth < 256; ++nth) asked.add_patterns("orders.*");
+  EXPECT_EQ(layout(asked).topics_size(), 2);
+  asked.add_patterns("orders.*");
+  EXPECT_NE(ask_in_vain(FrameKind::layout, asked).message().find("257 patterns"), std::string::npos);
+}
+
 TEST_F(NativeHandlersTest, LayoutOfAPartitionWithoutALeader) {
   broker_.add_topic("lost", 1, 0);
   pb::Layout asked;
