@@ -135,6 +135,7 @@ struct ListOffsetsPart {
   std::optional<LeaderEpoch> current_leader_epoch;
   bool at_any_node = false;                           ///< a follower asks the leader, instead of answering not_leader
   Isolation isolation = Isolation::read_uncommitted;  ///< list_offsets() sets it
+  SteadyTime deadline = SteadyTime::max();            ///< list_offsets() sets it, too
 };
 struct ListOffsetsResult {
   std::optional<Error> error;

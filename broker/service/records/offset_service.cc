@@ -19,6 +19,8 @@ OffsetService::OffsetService(ServiceContext& context) : context_(context) {
 
 void OffsetService::list(std::vector<ListOffsetsPart> parts, Millis limit,
                          UniqueFunction<void(std::vector<ListOffsetsResult>)> done) {
+  const SteadyTime deadline = context_.clock.steady() + limit;
+  for (ListOffsetsPart& part : parts) part.deadline = deadline;
   ask_leaders<ListOffsetsPart, ListOffsetsResult>(context_, std::move(parts), limit, list_local, std::move(done));
 }
 
@@ -70,10 +72,10 @@ void OffsetService::list_local(ServiceContext& owner, const PartitionRoute& to, 
         result.offset == state.end_offset() ? local->epoch : state.epoch_at(result.offset).value_or(LeaderEpoch(-1));
     return done(std::move(result));
   }
-  TimeLookup::Query query{to, std::nullopt, end};
+  TimeLookup::Query query{to, std::nullopt, end, part.deadline};
   if (part.query == OffsetQuery::at_time) query.from_ms = part.timestamp_ms;
   owner.service<OffsetService>().look_up(
-      [result, &owner, query, done = std::move(done)](std::shared_ptr<const void> turn) mutable {
+      part.deadline, [result, &owner, query, done = std::move(done)](std::shared_ptr<const void> turn) mutable {
         auto found = [result, &owner, to = query.to, done = std::move(done),
                       turn = std::move(turn)](TimeLookup::Found match) mutable {
           const auto now = local_partition(*owner.shard, to.group, to.id);  // the partition may be gone by now
@@ -91,15 +93,18 @@ void OffsetService::list_local(ServiceContext& owner, const PartitionRoute& to, 
       });
 }
 
-void OffsetService::look_up(Lookup lookup) {
-  lookups_.push_back(std::move(lookup));
+void OffsetService::look_up(SteadyTime deadline, Lookup lookup) {
+  if (lookups_.empty() || lookups_.back().deadline != deadline) lookups_.push_back({deadline});
+  lookups_.back().waiting.push_back(std::move(lookup));
   next_lookup();
 }
 
 void OffsetService::next_lookup() {
   if (lookups_.empty() || std::exchange(looking_up_, true)) return;
-  Lookup lookup = std::move(lookups_.front());
-  lookups_.pop_front();
+  std::list<Lookup>& waiting = lookups_.front().waiting;
+  Lookup lookup = std::move(waiting.front());
+  waiting.pop_front();
+  waiting.empty() ? lookups_.pop_front() : lookups_.splice(lookups_.end(), lookups_, lookups_.begin());
   // The next look-up may begin when this one's turn is released. That
   // happens when it was answered, and also when its log is gone.
   lookup(std::shared_ptr<const void>(nullptr, [this, alive = std::weak_ptr(alive_)](const void*) {

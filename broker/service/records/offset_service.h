@@ -3,10 +3,11 @@
 // does not know 'latest' (offset_not_available), because that offset must never go back.
 //
 // A look-up by time may have to unpack a batch (TimeLookup). So a shard makes one of them at a time, and begins
-// the next one in a later turn. Many look-ups do not hold up the shard's other work. Owner: ShardServices.
+// the next one in a later turn. Requests take turns, so one with many look-ups does not hold up the others.
+// Owner: ShardServices.
 #pragma once
 
-#include <deque>
+#include <list>
 #include <memory>
 #include <vector>
 
@@ -31,13 +32,18 @@ class OffsetService {
  private:
   /// On the owning shard: a look-up by time that waits for its turn.
   using Lookup = UniqueFunction<void(std::shared_ptr<const void> turn)>;
-  void look_up(Lookup lookup);
+  /// The look-ups of one request. They arrive together, and have the same deadline.
+  struct Lookups {
+    SteadyTime deadline;
+    std::list<Lookup> waiting = {};
+  };
+  void look_up(SteadyTime deadline, Lookup lookup);
   void next_lookup();
 
   static void epoch_end_local(ServiceContext& owner, const PartitionRoute& to, const EpochEndPart& part,
                               UniqueFunction<void(EpochEndResult)> done);
   ServiceContext& context_;
-  std::deque<Lookup> lookups_;  ///< the memory bound of requests limits it
+  std::list<Lookups> lookups_;  ///< the memory bound of requests limits it
   bool looking_up_ = false;
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };

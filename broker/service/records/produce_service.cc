@@ -1,6 +1,7 @@
 #include "broker/service/records/produce_service.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "broker/service/cluster/stored_formats.h"
 #include "broker/service/records/condition_check.h"
@@ -173,13 +174,13 @@ void ProduceService::tell(Call& call) {
 void ProduceService::sweep() {
   shares_.sweep();
   const SteadyTime now = context_.clock.steady();
-  // Calls with the same time-out are in the order of their deadlines. A call with a longer
-  // one at the front delays those behind it until the first sweep after it is answered.
-  while (!calls_.empty()) {
-    auto call = calls_.front().lock();
-    if (call && !call->told && call->deadline > now) return;
-    calls_.pop_front();
+  for (const auto& weak : std::exchange(calls_, {})) {
+    const auto call = weak.lock();
     if (!call || call->told) continue;
+    if (call->deadline > now) {
+      calls_.push_back(call);
+      continue;
+    }
     for (std::size_t nth = 0; nth < call->results.size(); ++nth)
       settle(*call, nth, fail(Errc::timed_out, "the records were not known to be kept in time; retry"));
     tell(*call);

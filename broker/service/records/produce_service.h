@@ -2,7 +2,6 @@
 // group's shard, and puts the answers together. Owner: ShardServices.
 #pragma once
 
-#include <deque>
 #include <memory>
 #include <string_view>
 #include <vector>
@@ -61,7 +60,7 @@ class ProduceService {
   static void settle(Call& call, std::size_t nth, const Result<AppendResult>& result);
 
   ServiceContext& context_;
-  std::deque<std::weak_ptr<Call>> calls_;
+  std::vector<std::weak_ptr<Call>> calls_;
   ProducerShares shares_{context_};
   UnverifiedBatches unverified_{context_};
 };

@@ -20,10 +20,12 @@ TimeLookup::TimeLookup(ServiceContext& owner, Clock& clock, Query query, std::we
       query_(query),
       alive_(std::move(alive)),
       done_(std::move(done)),
-      deadline_(clock.steady() + kLongestLookup) {}
+      deadline_(std::min(query.deadline, clock.steady() + kLongestLookup)) {}
 
 /// Asks for batches with offsets from `from` on.
 void TimeLookup::ask(Offset from) {
+  if (clock_.steady() >= query_.deadline)
+    return end(fail(Errc::timed_out, "the search for a record by its time did not end in time; retry"));
   const auto there = local_partition(*owner_.shard, query_.to.group, query_.to.id);
   if (!there) return end(fail(there.error()));
   Partition& partition = *there->partition;

@@ -23,6 +23,7 @@ class TimeLookup : public std::enable_shared_from_this<TimeLookup> {
     PartitionRoute to;
     std::optional<std::int64_t> from_ms;  ///< the first record at or after it; nullopt: the one with the largest time
     Offset limit;                         ///< records from here on are left out
+    SteadyTime deadline;                  ///< of its request
   };
 
   /// `done` is called once, perhaps inside this call, unless `alive` ends
