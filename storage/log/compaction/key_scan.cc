@@ -41,7 +41,7 @@ Progress KeyScan::take_batch() {
     waiting_ = records_.all();
     return enter_keys();
   }
-  cursor_.is_whole() || cursor_.is_aborted() ? cursor_.next() : cursor_.ask_for_whole();
+  cursor_.is_whole() ? cursor_.next() : cursor_.ask_for_whole();
   return Progress::worked;
 }
 
@@ -49,7 +49,7 @@ Progress KeyScan::enter_keys() {
   const std::size_t count = std::min(waiting_.size(), kKeysAStep);
   for (const KeyedRecord& record : waiting_.first(count)) {
     if (!record.key || record.offset < bounds_.from) continue;
-    outcome_.table_full = !table_.put(*record.key, record.offset);
+    outcome_.table_full = !table_.put(*record.key, record.offset, !cursor_.is_whole());
     if (outcome_.table_full) return stop_at(record.offset);
     if (record.tombstone && !outcome_.first_purgeable) outcome_.first_purgeable = record.offset;
   }

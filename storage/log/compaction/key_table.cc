@@ -14,6 +14,7 @@ KeyTable::KeyTable(KeyHash hash, Offset from, Offset to, std::size_t most_bytes)
   memory_ = AlignedBuffer(slots * sizeof(Slot) + words * sizeof(std::uint64_t));
   slots_ = {reinterpret_cast<Slot*>(memory_.data()), slots};
   gone_ = {reinterpret_cast<std::uint64_t*>(memory_.data() + slots_.size_bytes()), words};
+  from_head_.resize(slots);
   room_ = slots - slots / 25 - 1;
 }
 
@@ -30,13 +31,15 @@ std::optional<std::uint64_t> KeyTable::bit_of(Offset offset) const {
   return offset >= from_ && bit / 64 < gone_.size() ? std::optional(bit) : std::nullopt;
 }
 
-bool KeyTable::put(ByteSpan key, Offset offset) {
+bool KeyTable::put(ByteSpan key, Offset offset, bool from_head) {
   if (!origin_) origin_ = offset.plus(-1);
   const std::int64_t distance = offset.value - origin_->value;
   if (distance > std::numeric_limits<std::uint32_t>::max()) return false;
   const KeyHash::Digest digest = hash_(key);
   Slot& slot = find(digest);
-  if (slot.distance != 0) {
+  const bool replaces = slot.distance != 0;
+  if (replaces) {
+    rely_on(slot);
     const Offset replaced = origin_->plus(slot.distance);
     drop(replaced, replaced.next());
   } else {
@@ -44,7 +47,22 @@ bool KeyTable::put(ByteSpan key, Offset offset) {
     --room_;
   }
   slot = {{digest[1], digest[2], digest[3]}, static_cast<std::uint32_t>(distance)};
+  if (from_head) is_from_head(slot) = true;
+  if (replaces) rely_on(slot);
   return true;
+}
+
+void KeyTable::rely_on(const Slot& slot) {
+  if (!is_from_head(slot)) return;
+  is_from_head(slot) = false;
+  unchecked_.push_back(origin_->plus(slot.distance));
+}
+
+std::optional<Offset> KeyTable::take_unchecked() {
+  if (unchecked_.empty()) return std::nullopt;
+  const Offset offset = unchecked_.back();
+  unchecked_.pop_back();
+  return offset;
 }
 
 void KeyTable::drop(Offset first, Offset next) {
@@ -59,7 +77,9 @@ bool KeyTable::is_replaced(ByteSpan key, Offset offset) {
   if (const auto bit = bit_of(offset)) return (gone_[*bit / 64] >> *bit % 64 & 1) != 0;
   if (!origin_) return false;
   const Slot& slot = find(hash_(key));
-  return slot.distance != 0 && origin_->plus(slot.distance) > offset;
+  if (slot.distance == 0 || origin_->plus(slot.distance) <= offset) return false;
+  rely_on(slot);
+  return true;
 }
 
 Offset KeyTable::gone_until(Offset offset, Offset limit) const {

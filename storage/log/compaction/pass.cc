@@ -15,9 +15,11 @@ CompactionPass::CompactionPass(PassContext context, const PassPlan& plan)
 
 Result<Progress> CompactionPass::step(std::int64_t now_ms) {
   if (!scan_) return begin_scan();
+  if (auto checked = check_heads(); checked != Progress::done) return checked;
   if (!removal_) {
     if (auto scanned = scan_->step(); scanned != Progress::done) return scanned;
     plan_rewrites();
+    return Progress::worked;
   }
   if (ranges_.empty()) {
     leave_note(now_ms);
@@ -38,6 +40,17 @@ Result<Progress> CompactionPass::begin_scan() {
   if (!hash) return fail(std::move(hash.error()));
   scan_.emplace(context_, std::move(*hash), bounds_);
   return Progress::worked;
+}
+
+/// A read of a whole batch checks its CRC.
+Result<Progress> CompactionPass::check_heads() {
+  if (!head_check_.begun()) {
+    const auto offset = scan_->table().take_unchecked();
+    if (!offset) return Progress::done;
+    context_.log.read(*offset, 1, plan_.stable_end, head_check_.begin(context_));
+  }
+  if (head_check_.waits()) return Progress::waits;
+  return head_check_.take().map([](const LogRead&) { return Progress::worked; });
 }
 
 void CompactionPass::plan_rewrites() {

@@ -44,6 +44,7 @@ class CompactionPass {
 
  private:
   Result<Progress> begin_scan();
+  Result<Progress> check_heads();
   void plan_rewrites();
   void end_rewrite();
   void leave_note(std::int64_t now_ms);
@@ -54,6 +55,7 @@ class CompactionPass {
   Awaited<std::uint32_t> new_generation_;
   std::uint32_t generation_ = 0;
   std::optional<KeyScan> scan_;
+  Awaited<LogRead> head_check_;
   std::optional<Removal> removal_;  ///< after the scan
   std::deque<SegmentRange> ranges_;
   std::optional<Rewrite> rewrite_;  ///< of the first range

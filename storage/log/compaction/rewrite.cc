@@ -94,7 +94,10 @@ void Rewrite::keep_batch() {
 
 void Rewrite::drop_batch() {
   if (!writes_) return begin_writing();
-  writer_->fill(cursor_.header().next_offset(), cursor_.header().leader_epoch);
+  // A head has passed no CRC, unless the scan has found its batch to be gone.
+  const Offset next = cursor_.header().next_offset();
+  if (!cursor_.is_whole() && removal_.table.gone_until(cursor_.position(), next) < next) return cursor_.ask_for_whole();
+  writer_->fill(next, cursor_.header().leader_epoch);
   next_batch();
 }
 

@@ -91,6 +91,26 @@ TEST(Compaction, ItReadsOnlyTheHeadsOfLargeRecords) {
   EXPECT_EQ(m.shown(), "0:a=x 2:c=x 3:d=x 4:b=1");
 }
 
+TEST(Compaction, AFlippedBitInTheKeyOfALargeRecordRemovesNothing) {
+  for (const bool first_is_clean : {false, true})
+    for (const std::int64_t damaged : {0, 2}) {
+      KeyedLog m(1, {.tail_bytes = 0});
+      m.limits.merge_bytes = 0;
+      m.put({{"key-0", std::string(1U << 20, 'x')}});
+      m.put({{"a", "1"}});
+      m.seal();
+      if (first_is_clean) ASSERT_TRUE(m.compact());
+      m.put({{"key-1", std::string(1U << 20, 'y')}});
+      m.put({{"b", "1"}});
+      m.seal();
+      const std::size_t digit = as_text(m.batch_with(Offset(damaged))->bytes).find("key-") + 4;
+      m.store.flip_bit(m.segment(damaged), digit, 0);
+      EXPECT_FALSE(m.compact()) << first_is_clean << damaged;
+      m.store.flip_bit(m.segment(damaged), digit, 0);
+      EXPECT_EQ(m.shown(), "0:key-0=x 1:a=1 2:key-1=y 3:b=1");
+    }
+}
+
 TEST(Compaction, APassThatFreesNothingReadsAFiftiethOfABucket) {
   KeyedLog m(1, {.tail_bytes = 0});
   // Each object has seven whole chunks, and a small one at its end.
