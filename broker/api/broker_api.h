@@ -162,6 +162,7 @@ struct PartitionDescription {
   Offset last_stable_offset{-1};
   Offset committed_end{-1};  ///< see PartitionState::committed_end()
   std::optional<OpenTransaction> oldest_transaction = {};
+  bool has_gaps = false;  ///< some offsets may have no readable record
 };
 
 struct EpochEndPart {

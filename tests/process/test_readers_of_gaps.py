@@ -150,6 +150,17 @@ class Transactions(ReadersTest):
         self.assertEqual(self.delivered(waiting, 10), [(6, 7, 0), (7, 8, 1), (8, 10, 0)])
         self.assertEqual(self.delivered(member, 8), [(0, 1, 1), (4, 5, 1), (7, 8, 1)])
 
+    def test_counts_are_upper_bounds_while_the_log_has_markers(self):
+        self.transact("t").abort_transaction(30)
+        self.await_end("t", 8)
+        self.ok("produce", "t", "8")
+        self.node.restart()
+        for verb in ("list", "describe"):
+            self.assertIn(b"at most 9", self.ok("topic", verb, "t").out)
+        wait_until(lambda: self.api_of(self.node).read("topic", name="t")["has_gaps"], "the console's figures")
+        self.ok("topic", "trim", "t", "--before", "8", "--yes")
+        self.assertNotIn(b"at most", self.ok("topic", "list").out)
+
     def test_a_backup_ends_with_the_last_committed_record(self):
         self.transact("t")
         self.assertEqual((self.offsets("t", "--group", "g"), self.position("g")), ([0, 4], 6))

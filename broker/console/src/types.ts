@@ -72,6 +72,7 @@ export interface TopicSums {
   name: string;
   storage: string;
   compacted: boolean;
+  has_gaps: boolean;
   internal: boolean;
   records: number | null;
   bytes: number | null;

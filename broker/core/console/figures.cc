@@ -99,6 +99,7 @@ void Figures::add_up() {
       sum.records += static_cast<std::uint64_t>(one.end - one.start);
       sum.ends += static_cast<std::uint64_t>(one.end);
       sum.bytes += one.bytes;
+      sum.has_gaps |= one.has_gaps;
       sum.appended_bytes += one.appended_bytes;
       sum.newest_ms = std::max(sum.newest_ms, one.newest_ms);
       if (const auto open = transactions.find(one.open_producer); open != transactions.end())

@@ -29,6 +29,7 @@ struct PartitionFigures {
   ProducerId open_producer{-1};       ///< of that transaction; -1: there is none
   bool outdated = false;              ///< this node's replica is not in sync, so the true end may be later
   std::uint32_t counter = 0;          ///< tells apart the replicas that count `appended_bytes`; 0: the own one
+  bool has_gaps = false;              ///< some offsets may have no readable record
 };
 
 /// A transaction that has been open for some seconds.
@@ -58,6 +59,7 @@ struct TopicFigures {
   bool has_rates = true;        ///< false: a partition is unknown, or was so at the earlier time
   std::uint64_t counters = 0;   ///< it changes when another replica counts the bytes of a partition
   double share_of_fullest = 1;  ///< the part of its partitions that Totals::fullest holds
+  bool has_gaps = false;        ///< `records` and its rate count offsets, so they are upper bounds
 };
 
 struct MemberFigures {

@@ -46,6 +46,7 @@ std::string PartitionState::Impl::encode_head() const {
   message.set_end_offset(in_memory() ? reserved_end.value : end.value);
   if (in_memory()) return serialized(message);
   message.set_behind_committed(end.value - committed_end.value);
+  message.set_gaps_end(gaps_end.value);
   for (const EpochStart& entry : epochs.entries()) {
     pb::EpochStart& stored = *message.add_epochs();
     stored.set_epoch(entry.epoch.value);
@@ -102,6 +103,7 @@ Result<PartitionState> PartitionState::decode(std::string_view bytes, std::share
   if (message.behind_committed() < 0 || message.behind_committed() > message.end_offset())
     return malformed_partition("its last committed record lies outside of the log");
   impl->committed_end = Offset(message.end_offset() - message.behind_committed());
+  if (!in_memory) impl->gaps_end = Offset(message.gaps_end());
   if (in_memory) impl->reserved_end = impl->end;
   impl->epochs = *std::move(epochs);
   if (!impl->epochs.entries().empty() && impl->epochs.entries().front().epoch < impl->epoch_base) {
@@ -115,6 +117,8 @@ Result<PartitionState> PartitionState::decode(std::string_view bytes, std::share
     least_id = stored.id() + 1;
     const Result<ProducerState> state = load_producer(stored, impl->end);
     if (!state) return fail(state.error());
+    // Release 0.3 stored no `gaps_end`.
+    if (message.gaps_end() == 0 && (state->in_transaction() || stored.last_number() != 0)) impl->gaps_end = impl->end;
     if (!impl->producer_table().restore(ProducerId(stored.id()), *state))
       return malformed_partition(fmt::format("two transactions begin at offset {}", stored.open_from()));
   }

@@ -60,6 +60,7 @@ struct PartitionState::Impl {
   std::shared_ptr<const ProducerExpiry> expiry;
   Offset start, end, speculative_end;
   Offset committed_end;  ///< may be below the start
+  Offset gaps_end;       ///< each offset from here on was appended with a plain record
   Offset reserved_end;   ///< of a memory topic
   EpochHistory epochs;
   std::shared_ptr<ProducerTable> producers;  ///< applied; nullptr when there are none, never empty

@@ -226,6 +226,7 @@ void PartitionState::discard_speculation() { impl_->discard(); }
 Result<void> PartitionState::apply_append(const BatchHeader& header, std::int64_t group_time_ms) {
   if (auto extended = impl_->extend(header); !extended) return extended;
   if (!header.transactional()) impl_->committed_end = impl_->end;
+  if (header.transactional() || header.record_count <= header.last_offset_delta) impl_->gaps_end = impl_->end;
   if (header.idempotent()) impl_->producer_table().apply(header, group_time_ms, impl_->confirm(header.producer_id));
   return {};
 }

@@ -127,6 +127,8 @@ class PartitionState {
   /// The offset behind the last record that is plain or committed, or the start. Only markers, aborted records and open
   /// transactions follow. It may lie beyond last_stable_offset().
   Offset committed_end() const;
+  /// Whether transactions or a restore may have left offsets in the log that have no readable record.
+  bool has_gaps() const;
   std::optional<OpenTransaction> oldest_transaction() const;
   std::map<ProducerId, Offset> transaction_starts() const;  ///< of all open ones
   std::size_t producer_count() const;                       ///< in memory, including expired ones

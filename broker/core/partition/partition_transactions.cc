@@ -63,6 +63,7 @@ Result<void> PartitionState::apply_marker(const BatchHeader& header, ByteSpan ba
   if (!marker) return fail(marker.error());
   if (!header.idempotent() || header.producer_epoch < 0) return fail(Errc::malformed, "a marker has no producer");
   if (auto extended = impl_->extend(header); !extended) return extended;
+  impl_->gaps_end = impl_->end;
   const ProducerState* const known = impl_->applied(marker->producer);
   if (marker->decision == Decision::commit && known != nullptr && known->in_transaction()) {
     const auto batches = known->batches();
@@ -80,6 +81,8 @@ Offset PartitionState::last_stable_offset() const {
 }
 
 Offset PartitionState::committed_end() const { return std::max(impl_->start, impl_->committed_end); }
+
+bool PartitionState::has_gaps() const { return impl_->gaps_end > impl_->start; }
 
 std::map<ProducerId, Offset> PartitionState::transaction_starts() const {
   std::map<ProducerId, Offset> starts;

@@ -221,7 +221,7 @@ void post_topic_delete(const ApiCallPtr& call) {
     const TopicFigures sums = found ? *found : TopicFigures();
     plan->command = "sluice topic delete " + shell_word(name);
     plan->depends_on(topic->id.hex());
-    const char* const bound = !sums.known ? "at least " : topic->settings.compacts() ? "at most " : "";
+    const char* const bound = !sums.known ? "at least " : sums.has_gaps || topic->settings.compacts() ? "at most " : "";
     plan->effects = {fmt::format("Topic {} is deleted for good, with {} ({}).", name,
                                  bound + phrase::count(sums.records, "record"), size_text(sums.bytes))};
     add_readers(*call, *figures, name, *plan, [](const PositionFigures& one) { return one.lag().value_or(0); });

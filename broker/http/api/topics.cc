@@ -22,6 +22,7 @@ JsonText topic_json(const TopicFigures& topic) {
                            {"storage", topic.memory ? "memory" : "log"},
                            {"internal", topic.internal},
                            {"records", sum(topic.records)},
+                           {"has_gaps", topic.has_gaps},
                            {"bytes", sum(topic.bytes)},
                            {"newest_ms", JsonText::known(topic.known ? topic.newest_ms : -1)},
                            {"records_per_second", rate(topic.records_a_second)},

@@ -50,6 +50,7 @@ void describe(NativeCall& call, const TopicInfo& topic, const std::vector<Partit
     to.set_start_offset(partition.log_start_offset.value);
     to.set_end_offset(partition.high_watermark.value);
     to.set_size_bytes(partition.size_bytes);
+    to.set_has_gaps(partition.has_gaps);
   }
   call.reply(FrameKind::topic_description, reply);
 }

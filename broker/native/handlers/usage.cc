@@ -94,6 +94,7 @@ void answer(NativeCall& call, const Page& page, const std::vector<PartitionDescr
       }
       records += static_cast<std::uint64_t>(next->high_watermark.value - next->log_start_offset.value);
       bytes += next->size_bytes;
+      if (next->has_gaps) to.set_has_gaps(true);
       newest_ms = std::max(newest_ms, next->newest_ms);
     }
     to.set_records(records);

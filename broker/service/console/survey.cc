@@ -50,7 +50,8 @@ PartitionFigures surveyed_partition(const LogFigures& log) {
           .stable = log.stable.value,
           .open_producer = log.oldest ? log.oldest->producer.id : ProducerId(-1),
           .outdated = log.outdated,
-          .counter = node == 0 ? 0 : (node << 20) + static_cast<std::uint32_t>(log.term.value)};
+          .counter = node == 0 ? 0 : (node << 20) + static_cast<std::uint32_t>(log.term.value),
+          .has_gaps = log.has_gaps};
 }
 
 GroupFigures surveyed_group(const pb::CoordinatedGroup& told) {

@@ -57,6 +57,7 @@ std::string encode_logs_answer(std::span<const LogFigures> logs) {
     told.set_newest_ms(log.newest_ms);
     told.set_transaction_start(log.transaction_start.value);
     told.set_term(log.term.value);
+    told.set_has_gaps(log.has_gaps);
     if (!log.oldest) continue;
     pb::LogsAnswer::Transaction& oldest = *told.mutable_oldest();
     oldest.set_producer(log.oldest->producer.id.value);
@@ -90,7 +91,8 @@ Result<std::vector<LogFigures>> decode_logs_answer(std::string_view bytes, std::
                     .newest_ms = told.newest_ms(),
                     .transaction_start = Offset(told.transaction_start()),
                     .term = Term(told.term()),
-                    .told_by = sender});
+                    .told_by = sender,
+                    .has_gaps = told.has_gaps()});
     if (const pb::LogsAnswer::Transaction& oldest = told.oldest(); told.has_oldest())
       logs.back().oldest = OpenTransaction{{ProducerId(oldest.producer()), static_cast<std::int16_t>(oldest.epoch())},
                                            Offset(oldest.first_offset()),

@@ -32,6 +32,7 @@ struct LogFigures {
   Term term = {};
   NodeId told_by = {};    ///< 0 = this node
   bool outdated = false;  ///< the replica is not in sync, and no leader can be asked
+  bool has_gaps = false;  ///< some offsets may have no readable record
 };
 
 struct LogFigureOptions {

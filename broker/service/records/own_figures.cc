@@ -39,6 +39,7 @@ LogFigures figures_in_replica(Shard& shard, Replica& replica, const WantedLog& l
     partition = *served;
   }
   const PartitionState& state = partition->state;
+  const bool was_compacted = partition->log && partition->log->compaction().clean_end > state.start_offset();
   return {.error = std::nullopt,
           .start = state.start_offset(),
           .end = state.end_offset(),
@@ -49,7 +50,8 @@ LogFigures figures_in_replica(Shard& shard, Replica& replica, const WantedLog& l
           .newest_ms = options.with_newest ? partition->newest_ms() : -1,
           .oldest = state.oldest_transaction(),
           .transaction_start = log.producer.value < 0 ? Offset(-1) : transaction_start_of(state, log.producer),
-          .term = replica.leadership().term};
+          .term = replica.leadership().term,
+          .has_gaps = state.has_gaps() || was_compacted};
 }
 
 }  // namespace

@@ -78,6 +78,10 @@ std::string retention_meaning(const TopicDescription& told) {
 
 const char* storage_of(const TopicInfo& topic) { return topic.memory ? "memory" : "log"; }
 
+bool has_gaps(const TopicDescription& told) {
+  return retention_of(told).compacts || std::ranges::any_of(told.partitions, &PartitionDescription::has_gaps);
+}
+
 std::uint64_t records_of(const TopicDescription& told) {
   std::uint64_t records = 0;
   for (const PartitionDescription& partition : told.partitions)
@@ -92,15 +96,15 @@ const Error* first_unknown(const TopicDescription& told) {
 }
 
 std::string records_phrase(const TopicDescription& told) {
-  const bool compacts = retention_of(told).compacts;
+  const bool gaps = has_gaps(told);
   const std::string records = count_of(records_of(told), "record");
-  if (first_unknown(told) == nullptr) return at_most_if(compacts) + records;
-  return compacts ? "an unknown number of records" : "at least " + records;
+  if (first_unknown(told) == nullptr) return at_most_if(gaps) + records;
+  return gaps ? "an unknown number of records" : "at least " + records;
 }
 
-std::string record_count_text(std::uint64_t offsets, bool compacts, bool is_partial) {
-  if (!is_partial) return at_most_if(compacts) + count_text(offsets);
-  return compacts ? "?" : "at least " + count_text(offsets);
+std::string record_count_text(std::uint64_t offsets, bool gaps, bool is_partial) {
+  if (!is_partial) return at_most_if(gaps) + count_text(offsets);
+  return gaps ? "?" : "at least " + count_text(offsets);
 }
 
 }  // namespace sluice::cli

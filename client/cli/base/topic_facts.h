@@ -34,14 +34,16 @@ std::string retention_meaning(const TopicDescription& told);
 
 /// `log` or `memory`
 const char* storage_of(const TopicInfo& topic);
+/// Whether some offsets may have no readable record, so that records_of() is an upper bound.
+bool has_gaps(const TopicDescription& told);
 std::uint64_t records_of(const TopicDescription& told);
 /// The error of the first partition whose figures are unknown; nullptr: there is none.
 const Error* first_unknown(const TopicDescription& told);
 /// `1 record`, `at least 5 records`, `an unknown number of records`
 std::string records_phrase(const TopicDescription& told);
-/// The words before a count of records. It counts offsets, and compaction leaves some of them without a record.
-inline std::string at_most_if(bool compacts) { return compacts ? "at most " : ""; }
-/// A count with its bound. It is `?` if a compacted topic lacks a partition, because neither bound holds then.
-std::string record_count_text(std::uint64_t offsets, bool compacts, bool is_partial);
+/// The words before a count of records. It counts offsets, so gaps make it an upper bound.
+inline std::string at_most_if(bool gaps) { return gaps ? "at most " : ""; }
+/// A count with its bound. It is `?` if a topic with gaps lacks a partition, because neither bound holds then.
+std::string record_count_text(std::uint64_t offsets, bool gaps, bool is_partial);
 
 }  // namespace sluice::cli

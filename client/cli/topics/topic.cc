@@ -121,9 +121,10 @@ void note_of_old(const Session& session, const Admin& admin, const TopicOptions&
   for (const auto& [partition, range] : ranges)
     records += static_cast<std::uint64_t>(std::max<std::int64_t>(0, places->at(partition) - range.start));
   if (records != 0)
-    session.note(fmt::format("{} of '{}' {} older than {}: the broker {} {} soon", count_of(records, "record"),
-                             given.name, records == 1 ? "is" : "are", duration_text(ms),
-                             given.dry_run ? "would delete" : "deletes", records == 1 ? "it" : "them"));
+    session.note(fmt::format("{} of '{}' {} older than {}: the broker {} {} soon",
+                             at_most_if(has_gaps(*told)) + count_of(records, "record"), given.name,
+                             records == 1 ? "is" : "are", duration_text(ms), given.dry_run ? "would delete" : "deletes",
+                             records == 1 ? "it" : "them"));
 }
 
 /// Returns what the change would break in a compacted topic, as sentences; empty: nothing.

@@ -45,6 +45,7 @@ ordered_json describe_json(const TopicDescription& told) {
                   {"end", partition.end_offset},
                   {"records", partition.end_offset - partition.start_offset},
                   {"bytes", partition.size_bytes}});
+    if (partition.has_gaps) one["has_gaps"] = true;
     partitions.push_back(std::move(one));
   }
   for (const SettingInfo& setting : told.settings)
@@ -55,7 +56,7 @@ ordered_json describe_json(const TopicDescription& told) {
 }
 
 std::string partitions_table(const TopicDescription& told, bool colour) {
-  const std::string at_most = at_most_if(retention_of(told).compacts);
+  const std::string at_most = at_most_if(has_gaps(told));
   std::vector<std::vector<std::string>> rows;
   for (std::size_t at = 0; at < told.partitions.size(); ++at) {
     const PartitionDescription& partition = told.partitions[at];
@@ -107,7 +108,7 @@ std::string describe_table(const TopicDescription& told, const std::vector<Queue
       told.topic.name, told.topic.id,
       told.topic.memory ? "memory: the records are not on disk, and end with the process" : "log", retention_text(told),
       wrapped(retention_meaning(told), kValues), told.replication,
-      record_count_text(records_of(told), retention_of(told).compacts, first_unknown(told) != nullptr),
+      record_count_text(records_of(told), has_gaps(told), first_unknown(told) != nullptr),
       (first_unknown(told) != nullptr ? "at least " : "") + size_text(bytes));
   for (const QueueInfo& queue : queues)
     text += fmt::format("queue        {}: {}\n", visible(queue.name), jobs_text(queue));

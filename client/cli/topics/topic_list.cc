@@ -100,7 +100,8 @@ std::string list_table(const List& list, bool with_usage, bool usually_compacted
     row = {topic.name, std::to_string(topic.partitions.size())};
     if (with_usage && usage)
       row.insert(row.end(),
-                 {record_count_text(usage->records, is_compacted(topic, usually_compacted), usage->error.has_value()),
+                 {record_count_text(usage->records, usage->has_gaps || is_compacted(topic, usually_compacted),
+                                    usage->error.has_value()),
                   (usage->error ? "at least " : "") + size_text(usage->size_bytes), newest_text(*usage, now_ms)});
     else if (with_usage)
       row.insert(row.end(), {"?", "?", "?"});
@@ -125,6 +126,7 @@ std::string list_json(const List& list) {
                         {"complete", usage && !usage->error}};
     if (usage) {
       one["records"] = usage->records;
+      if (usage->has_gaps) one["has_gaps"] = true;
       one["bytes"] = usage->size_bytes;
       if (usage->newest_ms >= 0) one["newest_ms"] = usage->newest_ms;
       if (usage->error)
@@ -177,8 +179,8 @@ Command topic_list_verb(Session& session) {
   verb.also = {"ls"};
   verb.summary = "list topics with their records, sizes and ages";
   verb.details = {
-      "RECORDS counts offsets. So it includes the markers of transactions, aborted records, and the gaps that "
-      "compaction or `trim --damaged` has left.",
+      "RECORDS counts offsets. It says `at most` if transactions or compaction may have left offsets without a "
+      "readable record. The offsets that `trim --damaged` has given up count too.",
       "NEWEST is the age of a topic's newest record: `5m` is five minutes. SETTINGS shows those that were set by name. "
       "If the table is wider than the terminal, settings lose their ends first, and then long names their middles.",
       "json is a list of {\"name\", \"id\", \"partitions\", \"storage\", \"settings\", \"records\", \"bytes\", "

@@ -134,7 +134,8 @@ struct AskingUsage : std::enable_shared_from_this<AskingUsage> {
       if (told.name() <= question->after() || told.name().size() > TopicPattern::kMostBytes)
         return done(make_error(ErrorCode::malformed, "TOPIC_USAGE_REPLY is out of order"));
       question->set_after(told.name());
-      topics.push_back({told.name(), told.records(), told.size_bytes(), told.newest_ms(), error_of(told)});
+      topics.push_back(
+          {told.name(), told.records(), told.size_bytes(), told.newest_ms(), error_of(told), told.has_gaps()});
     }
     if (reply.more() && reply.topics_size() != 0) return ask();
     done(std::move(topics));
@@ -206,7 +207,8 @@ Pending<TopicDescription> Admin::describe_topic(std::string name, Timeout timeou
           description.settings.push_back(
               {told.name(), told.value(), told.default_value(), told.help(), told.is_default()});
         for (const auto& told : reply.partitions())
-          description.partitions.push_back({told.start_offset(), told.end_offset(), told.size_bytes(), error_of(told)});
+          description.partitions.push_back(
+              {told.start_offset(), told.end_offset(), told.size_bytes(), error_of(told), told.has_gaps()});
         return description;
       });
 }

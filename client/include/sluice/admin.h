@@ -49,6 +49,8 @@ struct PartitionDescription {
   std::int64_t start_offset = 0, end_offset = 0;
   std::uint64_t size_bytes = 0;
   std::optional<Error> error = {};  ///< if it is set, the figures are unknown
+  /// Some offsets may have no readable record, because of transactions or compaction. Release 0.3 does not report it.
+  bool has_gaps = false;
 };
 /// Everything that is known about a topic.
 struct TopicDescription {
@@ -63,6 +65,7 @@ struct TopicUsage {
   std::uint64_t records = 0, size_bytes = 0;
   std::int64_t newest_ms = -1;      ///< roughly the time of the newest record, ms since 1970; -1 = there is none
   std::optional<Error> error = {};  ///< the reason why a partition is missing in the figures
+  bool has_gaps = false;            ///< as in PartitionDescription; `records` is then an upper bound
 };
 /// The position whose offset is requested.
 struct OffsetQuery {

@@ -87,9 +87,9 @@ function Figures({ topic }: { topic: Topic }) {
   return (
     <>
       <div class="tiles">
-        <Tile label={topic.compacted ? "Records, at most" : "Records"} note={"in " + count(topic.partitions.length, "partition")}>{number(topic.records)}</Tile>
+        <Tile label={topic.compacted || topic.has_gaps ? "Records, at most" : "Records"} note={"in " + count(topic.partitions.length, "partition")}>{number(topic.records)}</Tile>
         <Tile label={topic.storage === "memory" ? "Size, in memory" : "Size"} note={size(topic.growth_bytes_per_day) + " more a day"}>{size(topic.bytes)}</Tile>
-        <Tile label="In" note={size(topic.bytes_per_second) + "/s"} unit="records/s">{decimal(topic.records_per_second)}</Tile>
+        <Tile label={topic.has_gaps ? "In, at most" : "In"} note={size(topic.bytes_per_second) + "/s"} unit="records/s">{decimal(topic.records_per_second)}</Tile>
         <Tile label="Newest record">{ago(topic.newest_ms, topic.time_ms)}</Tile>
       </div>
       {topic.partitions.some(({ leader }) => leader === null) && <Notice kind="problem">Some partitions have no leader, so they are not served. <a href="#nodes">Show nodes</a></Notice>}

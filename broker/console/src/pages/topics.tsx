@@ -50,10 +50,10 @@ export function TopicsPage() {
           {topics.total > 0 && (
             <Table label="Topics" rows={topics.items} keyOf={(topic) => topic.name} sorted={sort} columns={[
               { name: "Topic", sort: "name", cell: ({ name, storage }) => <><a href={href("topic", { name })}>{name}</a> {storage === "memory" && <Badge kind="note">memory</Badge>}</> },
-              { name: "Records", sort: "records", figure: true, cell: (topic) => (topic.compacted ? "at most " : "") + number(topic.records) },
+              { name: "Records", sort: "records", figure: true, cell: (topic) => (topic.compacted || topic.has_gaps ? "at most " : "") + number(topic.records) },
               { name: "Size", sort: "size", figure: true, cell: (topic) => size(topic.bytes) },
               { name: "Growth a day", sort: "growth", figure: true, cell: (topic) => size(topic.growth_bytes_per_day) },
-              { name: "Records/s", sort: "rate", figure: true, cell: (topic) => decimal(topic.records_per_second) },
+              { name: "Records/s", sort: "rate", figure: true, cell: (topic) => (topic.has_gaps && topic.records_per_second ? "at most " : "") + decimal(topic.records_per_second) },
               { name: "Newest record", sort: "age", figure: true, cell: (topic) => ago(topic.newest_ms) },
               { name: "Partitions", figure: true, cell: (topic) => number(topic.partitions) },
               { name: "Groups", figure: true, cell: ({ name, groups }) => <a href={href("topic", { name, tab: "activity" })} aria-label={`${atLeast}${count(groups, "group")} and the clients of ${name}`}>{atLeast}{number(groups)}</a> },
