@@ -99,6 +99,14 @@ class PreparedLog(ReadersTest):
         for offset, instead in ((16, "none"), (10, "previous")):
             self.assertEqual(self.api.call("GET", "record", topic="t", offset=offset, instead=instead)[0], 404)
 
+    def test_a_reset_and_a_trim_count_records(self):
+        for *flags, position in (("--to", "-4", 40), ("--shift-by", "-2", 12), ("--to", "+3", 41), ("--to", "+2", 51 + FILLER_MOST),
+                                 ("--to", "+2", self.end), ("--shift-by", "-8", 0)):
+            self.ok("group", "reset", "g", "--topic", "t:0", *flags)
+            self.assertEqual(self.position("g"), position, flags)
+        self.ok("topic", "trim", "t", "--before", "-5", "--yes")
+        self.assertEqual(self.offsets("t"), self.PREPARED[-5:])
+
     def test_a_restore_keeps_the_offsets_and_shuts_older_releases_out(self):
         self.assertEqual(self.move_by_backup(), 2)
         self.assertIn("transactions", json.loads((self.node.data / "node.json").read_text())["needs"])
@@ -149,6 +157,12 @@ class Transactions(ReadersTest):
         writer.abort_transaction(30)
         self.assertEqual(self.delivered(waiting, 10), [(6, 7, 0), (7, 8, 1), (8, 10, 0)])
         self.assertEqual(self.delivered(member, 8), [(0, 1, 1), (4, 5, 1), (7, 8, 1)])
+
+    def test_a_trim_keeps_committed_records_and_those_of_an_open_transaction(self):
+        self.transact("t")
+        for before, kept in (("-2", [0, 1, 2, 4, 6]), ("-1", [4, 6]), ("6", [6]), ("@-1h", [6])):
+            self.ok("topic", "trim", "t", "--before", before, "--yes")
+            self.assertEqual(self.offsets("t", "--uncommitted"), kept, before)
 
     def test_counts_are_upper_bounds_while_the_log_has_markers(self):
         self.transact("t").abort_transaction(30)

@@ -1,6 +1,6 @@
 #include "client/cli/base/ranges.h"
 
-#include <algorithm>
+#include "client/cli/base/errors.h"
 
 namespace sluice::cli {
 
@@ -36,7 +36,7 @@ Result<std::map<std::int32_t, std::int64_t>> places_in(const Admin& admin, const
       case From::At::start: offset = range.start; break;
       case From::At::end: offset = range.end; break;
       case From::At::offset: offset = place.value; break;
-      case From::At::before_end: offset = std::max(range.start, range.end - place.value); break;
+      case From::At::before_end: return invalid_argument("a number of records is no place until they are counted");
       case From::At::time:
         offset = range.end;
         queries.push_back({{topic, partition}, Position::time(place.value), uncommitted});

@@ -24,7 +24,7 @@ Result<Ranges> ranges_of(const Admin& admin, const std::string& topic, const std
                          std::chrono::milliseconds timeout, bool uncommitted = false);
 
 /// The offset of a place in each partition. For a time it is the first record of that time or later, or the end if
-/// there is none. An offset is returned as it is, even if the partition does not have it.
+/// there is none. An offset is returned as it is, even if the partition does not have it. For `-N`, see record_count.h.
 Result<std::map<std::int32_t, std::int64_t>> places_in(const Admin& admin, const std::string& topic,
                                                        const Ranges& ranges, From place,
                                                        std::chrono::milliseconds timeout, bool uncommitted = false);

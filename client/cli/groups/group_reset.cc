@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cstdlib>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <set>
@@ -10,6 +11,7 @@
 #include "client/cli/base/moment.h"
 #include "client/cli/base/output.h"
 #include "client/cli/base/ranges.h"
+#include "client/cli/base/record_count.h"
 #include "client/cli/groups/group_view.h"
 #include "client/cli/verbs.h"
 
@@ -65,7 +67,10 @@ class Resetting {
   /// Whether the members of the partitions may lose their places.
   bool may_interrupt() const;
   void note_members() const;
-  int find_moves(const Admin& admin, const std::string& topic, const std::set<std::int32_t>& partitions);
+  std::int64_t position_in(const std::string& topic, std::int32_t partition) const;
+  Result<std::map<std::int32_t, std::int64_t>> new_positions(Client& client, const std::string& topic,
+                                                             Ranges ranges) const;
+  int find_moves(Client& client, const std::string& topic, const std::set<std::int32_t>& partitions);
   int set(const Admin& admin);
   std::optional<Error> missing_rights(const Admin& admin) const;
   int report() const;
@@ -112,7 +117,29 @@ int Resetting::check_flags() {
   return kDone;
 }
 
-int Resetting::find_moves(const Admin& admin, const std::string& topic, const std::set<std::int32_t>& partitions) {
+/// -1: the group has none there.
+std::int64_t Resetting::position_in(const std::string& topic, std::int32_t partition) const {
+  for (const GroupPartition& known : told_.partitions)
+    if (known.partition.partition == partition && known.partition.topic == topic) return known.position;
+  return -1;
+}
+
+Result<std::map<std::int32_t, std::int64_t>> Resetting::new_positions(Client& client, const std::string& topic,
+                                                                      Ranges ranges) const {
+  if (!shift_ && to_.at != From::At::before_end)
+    return places_in(client.admin(), topic, ranges, to_, session_.timeout());
+  WantedRecords wanted{.topic = topic, .count = to_.value, .timeout = session_.timeout()};
+  if (shift_) {
+    wanted.count = std::abs(std::max<std::int64_t>(*shift_, -INT64_MAX));
+    wanted.from_start = *shift_ > 0;
+    for (auto& [partition, range] : ranges)
+      (wanted.from_start ? range.start : range.end) = std::clamp(position_in(topic, partition), range.start, range.end);
+  }
+  return counted_places(client, wanted, ranges);
+}
+
+int Resetting::find_moves(Client& client, const std::string& topic, const std::set<std::int32_t>& partitions) {
+  const Admin admin = client.admin();
   const auto found = admin.list_topics({topic}, session_.timeout()).get();
   if (!found) return session_.complain(attempt_, found.error());
   if (found->size() != 1 || found->front().name != topic)
@@ -131,7 +158,7 @@ int Resetting::find_moves(const Admin& admin, const std::string& topic, const st
   names_partitions_ &= is_named;
   const auto ranges = ranges_of(admin, topic, wanted, session_.timeout());
   if (!ranges) return session_.complain(attempt_, ranges.error());
-  const auto places = places_in(admin, topic, *ranges, to_, session_.timeout());
+  const auto places = new_positions(client, topic, *ranges);
   if (!places) return session_.complain(attempt_, places.error());
   for (const auto& [partition, range] : *ranges) {
     const std::int64_t place = places->at(partition);
@@ -139,19 +166,13 @@ int Resetting::find_moves(const Admin& admin, const std::string& topic, const st
       return session_.complain(fmt::format("offset {} is behind the end of '{}' partition {}, which is {}", place,
                                            topic, partition, range.end),
                                fmt::format("choose the partitions with --topic {}:PARTITION, or use --to end", topic));
-    Move move{{topic, partition}, -1, std::max(place, range.start)};
-    for (const GroupPartition& known : told_.partitions)
-      if (known.partition.topic == topic && known.partition.partition == partition) move.old_position = known.position;
-    if (shift_) {
-      // Its consumer may have begun at the end, so a count from the start could repeat the whole partition.
-      if (move.old_position < 0 && !is_named) {
-        if (range.end > range.start)
-          session_.note(fmt::format("{0}:{1} has no position, and is left out; --topic {0}:{1} counts from its start",
-                                    topic, partition));
-        continue;
-      }
-      const std::int64_t from = std::clamp(move.old_position, range.start, range.end);
-      move.position = from + std::clamp(*shift_, range.start - from, range.end - from);
+    Move move{{topic, partition}, position_in(topic, partition), std::max(place, range.start)};
+    // Its consumer may have begun at the end, so a count from the start could repeat the whole partition.
+    if (shift_ && move.old_position < 0 && !is_named) {
+      if (range.end > range.start)
+        session_.note(fmt::format("{0}:{1} has no position, and is left out; --topic {0}:{1} counts from its start",
+                                  topic, partition));
+      continue;
     }
     moves_.push_back(std::move(move));
   }
@@ -244,7 +265,7 @@ int Resetting::run() {
   const std::optional<Error> missing = missing_rights(admin);
   if (missing && given_.changes()) return session_.complain(attempt_, *missing);
   for (const auto& [topic, partitions] : chosen_)
-    if (const int wrong = find_moves(admin, topic, partitions); wrong != kDone) return wrong;
+    if (const int wrong = find_moves(*client, topic, partitions); wrong != kDone) return wrong;
   if (given_.changes() && !told_.members.empty() && !may_interrupt())
     return session_.complain(fmt::format("{}: it has {}", attempt_, count_of(told_.members.size(), "member")),
                              kWhileItRuns);

@@ -11,16 +11,12 @@
 
 #include "client/cli/base/moment.h"
 #include "client/cli/base/ranges.h"
-#include "client/cli/records/last_records.h"
+#include "client/cli/base/record_count.h"
 #include "client/cli/records/reading.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {
 namespace {
-
-/// kMostNames is the number of bytes in a subscription that may name partitions, since a
-/// node accepts 256 KiB. kName is the size of one such name besides that of its topic.
-constexpr std::size_t kMostNames = std::size_t{240} << 10, kName = 32;
 
 /// The records of a partition that are read.
 struct Reach {
@@ -43,7 +39,7 @@ class Consuming {
   bool ends_later() const { return given_.follow && to_ && to_->at == From::At::time && to_->value > wall_ms(); }
   /// Whether only a signal or --count ends the reading.
   bool endless() const { return given_.follow && !to_; }
-  std::size_t most_named() const { return kMostNames / (given_.topic.size() + kName); }
+  std::size_t most_named() const { return most_named_partitions(given_.topic); }
   SubscribeOptions subscription();
   void read(Reading& reading, const Admin& admin);
   void write(Reading& reading, std::span<const Record> records, Reach* reach);
@@ -91,8 +87,7 @@ int Consuming::check_flags() {
 
 Result<FoundRecords> Consuming::offsets_of(Client& client, const Ranges& ranges, From place) const {
   if (place.at == From::At::before_end)
-    return find_last_records(client, {given_.topic, place.value, given_.uncommitted, most_named(), session_.timeout()},
-                             ranges);
+    return find_last_records(client, {given_.topic, place.value, given_.uncommitted, session_.timeout()}, ranges);
   auto places = places_in(client.admin(), given_.topic, ranges, place, session_.timeout(), given_.uncommitted);
   if (!places) return places.error();
   return FoundRecords{std::move(*places)};

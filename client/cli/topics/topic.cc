@@ -115,7 +115,7 @@ void note_of_old(const Session& session, const Admin& admin, const TopicOptions&
   Ranges ranges;
   for (std::size_t at = 0; at < told->partitions.size(); ++at)
     ranges[static_cast<std::int32_t>(at)] = {told->partitions[at].start_offset, told->partitions[at].end_offset};
-  const auto places = places_in(admin, given.name, ranges, {From::At::time, wall_ms() - ms}, session.timeout());
+  const auto places = places_in(admin, given.name, ranges, {From::At::time, wall_ms() - ms}, session.timeout(), true);
   if (!places) return;
   std::uint64_t records = 0;
   for (const auto& [partition, range] : ranges)

@@ -9,6 +9,8 @@
 
 #include "client/cli/base/output.h"
 #include "client/cli/base/ranges.h"
+#include "client/cli/base/record_count.h"
+#include "client/cli/base/topic_facts.h"
 #include "client/cli/objects/bucket_facts.h"
 #include "client/cli/queues/topic_queues.h"
 #include "client/cli/verbs.h"
@@ -40,18 +42,33 @@ class Trimming {
   int run();
 
  private:
-  int find_pieces(const Admin& admin, From before);
+  Result<std::map<std::int32_t, std::int64_t>> new_starts(Client& client, const Ranges& ranges, From before) const;
+  int find_pieces(Client& client, From before);
   int remove(const Admin& admin);
   int report(bool done) const;
 
   Session& session_;
   const TrimOptions& given_;
   const std::string attempt_ = fmt::format("cannot trim the topic '{}'", given_.name);
-  Pieces pieces_;  ///< one for each requested partition
+  Pieces pieces_;      ///< one for each requested partition
+  std::string bound_;  ///< the words before a count of records
 };
 
-int Trimming::find_pieces(const Admin& admin, From before) {
-  auto told = admin.describe_topic(given_.name, session_.timeout()).get();
+/// `ranges` include open transactions. Their records count for a time, but are not among the last N yet.
+Result<std::map<std::int32_t, std::int64_t>> Trimming::new_starts(Client& client, const Ranges& ranges,
+                                                                  From before) const {
+  if (before.at != From::At::before_end)
+    return places_in(client.admin(), given_.name, ranges, before, session_.timeout(), true);
+  std::vector<std::int32_t> partitions;
+  for (const auto& [partition, range] : ranges) partitions.push_back(partition);
+  const auto readable = ranges_of(client.admin(), given_.name, partitions, session_.timeout());
+  if (!readable) return readable.error();
+  return counted_places(client, {.topic = given_.name, .count = before.value, .timeout = session_.timeout()},
+                        *readable);
+}
+
+int Trimming::find_pieces(Client& client, From before) {
+  auto told = client.admin().describe_topic(given_.name, session_.timeout()).get();
   if (!told) return session_.complain(attempt_, told.error());
   // The broker refuses this, too. But it advises a policy that would delete the files.
   if (suits_bucket(told->topic))
@@ -73,7 +90,8 @@ int Trimming::find_pieces(const Admin& admin, From before) {
                                "describe TOPIC` shows the offsets");
     ranges[partition] = {one.start_offset, one.end_offset};
   }
-  const auto places = places_in(admin, given_.name, ranges, before, session_.timeout());
+  bound_ = at_most_if(has_gaps(*told));
+  const auto places = new_starts(client, ranges, before);
   if (!places) return session_.complain(attempt_, places.error());
   for (const auto& [partition, range] : ranges)
     pieces_.push_back({partition, range.start, std::clamp(places->at(partition), range.start, range.end)});
@@ -114,14 +132,14 @@ int Trimming::report(bool done) const {
   }
   if (!given_.dry_run) {
     if (session_.terminal.err)
-      session_.note(fmt::format("{} of '{}' {} deleted", count_of(records_of(pieces_), "record"), given_.name,
+      session_.note(fmt::format("{} of '{}' {} deleted", bound_ + count_of(records_of(pieces_), "record"), given_.name,
                                 records_of(pieces_) == 1 ? "is" : "are"));
     return kDone;
   }
   std::vector<std::vector<std::string>> rows;
   for (const Piece& piece : pieces_)
     rows.push_back({std::to_string(piece.partition), std::to_string(piece.start), std::to_string(piece.new_start),
-                    count_text(piece.records())});
+                    (piece.records() == 0 ? "" : bound_) + count_text(piece.records())});
   return session_.print(table({{"PARTITION", true}, {"START", true}, {"NEW START", true}, {"RECORDS TO DELETE", true}},
                               std::move(rows), session_.terminal.colour_out));
 }
@@ -134,13 +152,13 @@ int Trimming::run() {
   auto client = session_.connect();
   if (!client) return kFailed;
   const Admin admin = client->admin();
-  if (const int wrong = find_pieces(admin, *before); wrong != kDone) return wrong;
+  if (const int wrong = find_pieces(*client, *before); wrong != kDone) return wrong;
   const std::uint64_t records = records_of(pieces_);
   if (records != 0) warn_of_unfinished_jobs(session_, admin, given_.name, "those of the deleted records can be lost");
   if (given_.dry_run) return report(false);
   if (records != 0) {
     const std::string question =
-        fmt::format("Delete {} of '{}'{}?", count_of(records, "record"), given_.name,
+        fmt::format("Delete {} of '{}'{}?", bound_ + count_of(records, "record"), given_.name,
                     before->at == From::At::time ? fmt::format(" from before {}", moment_text(before->value)) : "");
     if (!session_.may_destroy(given_.yes, question)) return kFailed;
     if (const int wrong = remove(admin); wrong != kDone) return wrong;

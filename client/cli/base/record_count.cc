@@ -1,4 +1,4 @@
-#include "client/cli/records/last_records.h"
+#include "client/cli/base/record_count.h"
 
 #include <algorithm>
 #include <utility>
@@ -9,15 +9,17 @@
 namespace sluice::cli {
 namespace {
 
-/// The search in one partition. It counts backwards, a window at a time.
+/// The search in one partition. It counts from one end of the range, a window at a time.
 class Countdown {
  public:
-  Countdown(Range partition, std::int64_t count) : start_(partition.start), missing_(count) {
-    move_before(partition.end, count);
+  Countdown(Range range, const WantedRecords& wanted)
+      : rest_(range), missing_(wanted.count), forward_(wanted.from_start) {
+    window_ = edge_of(rest_, missing_);
   }
 
-  /// The window then begins at the result.
-  bool is_over() const { return missing_ == 0 || window_.end - start_ <= missing_; }
+  bool is_over() const { return missing_ == 0 || rest_.end - rest_.start <= missing_; }
+  /// Before the first count, this is the result for a range without gaps.
+  std::int64_t place() const { return forward_ ? window_.end : window_.start; }
   const Range& window() const { return window_; }
   std::int64_t next() const { return runs_.empty() ? window_.start : runs_.back().end; }
   bool has_met_gap() const { return has_met_gap_; }
@@ -29,19 +31,28 @@ class Countdown {
   }
   /// All records of the window are noted.
   void count() {
+    if (forward_) std::ranges::reverse(runs_);
     for (; !runs_.empty() && missing_ != 0; runs_.pop_back()) {
       const std::int64_t taken = std::min(missing_, runs_.back().end - runs_.back().start);
       missing_ -= taken;
-      if (missing_ == 0) window_.start = runs_.back().end - taken;
+      if (missing_ == 0) window_ = edge_of(runs_.back(), taken);
     }
-    has_met_gap_ |= missing_ != 0;
-    if (missing_ != 0) move_before(window_.start, 2 * (window_.end - window_.start));
+    if (missing_ == 0) return;
+    has_met_gap_ = true;
+    (forward_ ? rest_.start : rest_.end) = place();
+    window_ = edge_of(rest_, 2 * (window_.end - window_.start));
   }
 
  private:
-  void move_before(std::int64_t end, std::int64_t length) { window_ = {std::max(start_, end - length), end}; }
+  /// The offsets of `range` that are counted first.
+  Range edge_of(Range range, std::int64_t length) const {
+    length = std::min(length, range.end - range.start);
+    return forward_ ? Range{range.start, range.start + length} : Range{range.end - length, range.end};
+  }
 
-  std::int64_t start_, missing_;
+  Range rest_;  ///< not counted yet; it includes the window
+  std::int64_t missing_;
+  bool forward_;
   bool has_met_gap_ = false;
   Range window_;
   std::vector<Range> runs_;  ///< of the window's records
@@ -50,9 +61,9 @@ class Countdown {
 /// The search in all partitions.
 class RecordCount {
  public:
-  RecordCount(Client& client, const LastRecords& wanted, const Ranges& ranges)
+  RecordCount(Client& client, const WantedRecords& wanted, const Ranges& ranges)
       : client_(client), wanted_(wanted), topic_(wanted.topic) {
-    for (const auto& [partition, range] : ranges) searches_.try_emplace(partition, range, wanted.count);
+    for (const auto& [partition, range] : ranges) searches_.try_emplace(partition, range, wanted);
     found_.bytes = std::make_unique<std::pmr::monotonic_buffer_resource>();
   }
 
@@ -70,7 +81,7 @@ class RecordCount {
   std::string_view copy_of(std::string_view bytes);
 
   Client& client_;
-  const LastRecords wanted_;
+  const WantedRecords wanted_;
   const std::string topic_;
   std::map<std::int32_t, Countdown> searches_;
   FoundRecords found_;
@@ -81,7 +92,7 @@ Result<void> RecordCount::count(bool copies) {
   while (!copies || !is_full()) {
     std::map<std::int32_t, Countdown*> open;
     for (auto& [partition, search] : searches_)
-      if (!search.is_over() && open.size() < wanted_.partitions_at_once) open[partition] = &search;
+      if (!search.is_over() && open.size() < most_named_partitions(topic_)) open[partition] = &search;
     if (open.empty()) break;
     if (auto counted = count_windows(std::move(open), copies); !counted) return counted;
   }
@@ -103,7 +114,7 @@ Result<void> RecordCount::count_windows(std::map<std::int32_t, Countdown*> open,
   };
   for (auto heard = std::chrono::steady_clock::now(); !open.empty() && !(copies && is_full());) {
     if (std::chrono::steady_clock::now() - heard > wanted_.timeout)
-      return Error{ErrorCode::timed_out, "the broker has not sent the last records in time", true, 0};
+      return Error{ErrorCode::timed_out, "the broker has not sent the records in time", true, 0};
     const auto batch = subscriber->poll(kLookAtPositions);
     if (!batch) return batch.error();
     if (const auto extent = batch->extent(); !extent) {
@@ -142,11 +153,11 @@ bool RecordCount::suspects_gaps() const {
   const auto has_met_gap = [](const auto& entry) { return entry.second.has_met_gap(); };
   if (std::ranges::any_of(searches_, has_met_gap)) return true;
   const auto told = client_.admin().describe_topic(topic_, wanted_.timeout).get();
-  if (told && retention_of(*told).compacts) return true;
+  if (told && has_gaps(*told)) return true;
   Ranges ends;
   for (const auto& [partition, search] : searches_)
     if (!search.is_over()) ends[partition] = {search.window().end - 2, search.window().end};
-  LastRecords one = wanted_;
+  WantedRecords one = wanted_;
   one.count = 1;
   RecordCount last(client_, one, ends);
   return !last.count(false) || std::ranges::any_of(last.searches_, has_met_gap);
@@ -154,7 +165,7 @@ bool RecordCount::suspects_gaps() const {
 
 FoundRecords RecordCount::result() && {
   for (const auto& [partition, search] : searches_) {
-    found_.places[partition] = search.window().start;
+    found_.places[partition] = search.place();
     if (search.has_met_gap()) found_.first.erase(partition);
   }
   return std::move(found_);
@@ -162,12 +173,33 @@ FoundRecords RecordCount::result() && {
 
 }  // namespace
 
-Result<FoundRecords> find_last_records(Client& client, const LastRecords& wanted, const Ranges& ranges) {
+std::size_t most_named_partitions(std::string_view topic) {
+  constexpr std::size_t kMostBytes = std::size_t{240} << 10;  // a node accepts 256 KiB
+  constexpr std::size_t kBytesBesideName = 32;
+  return kMostBytes / (topic.size() + kBytesBesideName);
+}
+
+Result<FoundRecords> find_last_records(Client& client, const WantedRecords& wanted, const Ranges& ranges) {
   RecordCount search(client, wanted, ranges);
   Result<void> counted = search.count(true);
   if (counted && search.is_full() && search.suspects_gaps()) counted = search.count(false);
   if (!counted) return counted.error();
   return std::move(search).result();
+}
+
+Result<std::map<std::int32_t, std::int64_t>> counted_places(Client& client, const WantedRecords& wanted,
+                                                            const Ranges& ranges) {
+  RecordCount search(client, wanted, ranges);
+  const Result<void> counted = search.count(false);
+  if (counted) return std::move(search).result().places;
+  // The user may lack the right to read, or may want to skip the very batch that can't be read.
+  const auto told = client.admin().describe_topic(std::string(wanted.topic), wanted.timeout).get();
+  if (!told) return told.error();
+  if (!has_gaps(*told)) return RecordCount(client, wanted, ranges).result().places;
+  Error why = counted.error();
+  why.message =
+      "some offsets have no record, so give an offset or a time; the records can't be counted: " + why.message;
+  return why;
 }
 
 }  // namespace sluice::cli
