@@ -39,17 +39,27 @@ class ProtoReader {
 
   constructor(private readonly isCut: boolean, private readonly schema?: ProtoSchema) {}
 
-  /** The values of each field, in the order of their first appearance. */
+  /** The values of each field, in the order of their first appearance. Those that no field of the schema can have get the negative number. */
   private fields(bytes: Uint8Array, known: Field[], scope: string, depth: number): Map<number, string[]> {
     const values = new Map<number, string[]>();
     for (const input = new Reader(bytes, this.isCut); !input.isAtEnd; ) {
       const key = Number(input.varint());
       const tag = Math.floor(key / 8);
       if (tag === 0 || tag >= 2 ** 29) throw new Error("it has a field without a number");
-      if (!values.has(tag)) values.set(tag, []);
-      this.read(input, key % 8, known.find((field) => field.tag === tag), scope, depth, values.get(tag)!);
+      const field = known.find((one) => one.tag === tag && this.fits(one, key % 8, scope));
+      const place = field ? tag : -tag;
+      if (!values.has(place)) values.set(place, []);
+      this.read(input, key % 8, field, scope, depth, values.get(place)!);
     }
     return values;
+  }
+
+  /** A type that the schema lacks may be an enum or a message, so any wire type fits it. */
+  private fits(field: Field, wire: number, scope: string): boolean {
+    const type = this.schema?.resolve(field.type, scope) ?? "";
+    const scalar = SCALARS.get(this.schema?.enums.has(type) ? "int32" : field.type);
+    if (scalar) return wire === scalar[0] || (wire === LENGTH && field.repeated);
+    return wire === LENGTH || !(field.map || /^(string|bytes)$/.test(field.type) || this.schema?.messages.has(type));
   }
 
   private read(input: Reader, wire: number, field: Field | undefined, scope: string, depth: number, into: string[]): void {
@@ -80,7 +90,7 @@ class ProtoReader {
     const text = field?.type === "bytes" ? undefined : textOf(bytes);
     if (text !== undefined && (field?.type === "string" || !/[\u0000-\u0008\u000e-\u001f]/.test(text))) return this.quoted(text);
     try {
-      if (field?.type !== "bytes") return this.message(bytes, "", depth);
+      if (field?.type !== "bytes" && field?.type !== "string") return this.message(bytes, "", depth);
     } catch {
       // Without a schema, only a try shows whether bytes are a message.
     }
@@ -120,7 +130,7 @@ class ProtoReader {
     for (const [tag, values] of read) {
       const field = known.find((one) => one.tag === tag);
       const isList = field ? field.repeated : values.length > 1;
-      members.set(field?.name ?? String(tag), field?.map ? `{${values}}` : isList ? `[${values}]` : values.at(-1) ?? "null");
+      members.set(field?.name ?? String(-tag), field?.map ? `{${values}}` : isList ? `[${values}]` : values.at(-1) ?? "null");
     }
     const special = name.startsWith(GOOGLES) ? this.wellKnown(name.slice(GOOGLES.length), members, depth) : undefined;
     return special ?? `{${[...members].map(([key, value]) => `${this.quoted(key)}:${value}`)}}`;
