@@ -239,11 +239,8 @@ void DirectWrites::end_quiet() {
 void DirectWrites::restore(SharedBytes entry, UniqueFunction<void(Result<SharedBytes>)> done) {
   ++group_.context.counters.restored_entries;
   restore_entry(
-      group_.context.disk, group_.directory, std::move(entry),
+      group_.context.disk, group_.directory, std::move(entry), group_.context.journal.options().max_entry_bytes,
       [this, alive = std::weak_ptr(alive_), term = group_.log.term(), done = std::move(done)](auto restored) mutable {
-        // An older release may have written a run that is larger than an entry of its followers may be.
-        if (restored && !alive.expired() && restored->size() > group_.context.journal.options().max_entry_bytes)
-          return done(fail(Errc::not_found, "only a checkpoint can carry this entry"));
         if (restored) return done(std::move(*restored));
         const auto& [partition, error] = restored.error();
         if (error.code == Errc::corrupt && !alive.expired() && group_.log.term() == term)

@@ -23,6 +23,7 @@ void for_each_command(ByteSpan entry, const std::function<void(const Kind&)>& vi
 std::size_t restored_size(ByteSpan entry) {
   std::size_t size = entry.size();
   for_each_run(entry, [&](const AppendRunCommand& run) {
+    size -= kCommandHeaderSize + kRunHeaderSize + run.batches.size() * kBatchHeaderSize;
     for (const BatchHeader& header : run.batches) size += append_command_size(header.size_bytes);
   });
   return size;
@@ -124,10 +125,13 @@ SharedBytes shorten(ByteSpan entry,
   return SharedBytes::take(std::move(bytes));
 }
 
-void restore_entry(storage::Disk& disk, std::string directory, SharedBytes entry,
+void restore_entry(storage::Disk& disk, std::string directory, SharedBytes entry, std::size_t most_bytes,
                    UniqueFunction<void(tl::expected<SharedBytes, RestoreFailure>)> done) {
   const auto reader = EntryReader::open(entry);
   if (!reader) return done(tl::unexpected(RestoreFailure{{}, reader.error()}));
+  // An older release may have written a run that is larger than an entry of its followers may be.
+  if (restored_size(entry) > most_bytes)
+    return done(tl::unexpected(RestoreFailure{{}, {Errc::not_found, "only a checkpoint can carry this entry"}}));
   std::make_shared<Restore>(disk, std::move(directory), std::move(entry), *reader, std::move(done))->go_on();
 }
 

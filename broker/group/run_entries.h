@@ -26,8 +26,9 @@ struct RestoreFailure {
   Error error;
 };
 /// Reads the runs of a short entry from the segments below a group's directory, and gives the original entry. `done`
-/// may be called inside this call. Errors: not_found (a segment was removed), corrupt, io_error.
-void restore_entry(storage::Disk& disk, std::string directory, SharedBytes entry,
+/// may be called inside this call. Errors: not_found (a segment was removed, or the entry would exceed `most_bytes`),
+/// corrupt, io_error.
+void restore_entry(storage::Disk& disk, std::string directory, SharedBytes entry, std::size_t most_bytes,
                    UniqueFunction<void(tl::expected<SharedBytes, RestoreFailure>)> done);
 
 }  // namespace sluice::broker

@@ -111,7 +111,8 @@ void GrpcHealthCall::take_input(ByteSpan bytes) {
 std::optional<GrpcHealth> GrpcHealthCall::result() const {
   if (!ended_) return std::nullopt;
   if (grpc_status_ == "0") return health_in(message_);
-  if (grpc_status_.empty()) return GrpcHealth{false, "the response is not gRPC"};
+  if (grpc_status_.empty() || grpc_status_.find_first_not_of("0123456789") != std::string::npos)
+    return GrpcHealth{false, "the response is not gRPC"};
   return GrpcHealth{false, fmt::format("gRPC status {}{}", grpc_status_,
                                        grpc_status_ == "5"    ? ": the server does not know this service"
                                        : grpc_status_ == "12" ? ": the server lacks grpc.health.v1.Health"

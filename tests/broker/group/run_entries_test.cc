@@ -32,7 +32,7 @@ class RunEntries : public ::testing::Test {
   void write_segment() { store.put_file(storage::segment_path(directory, Offset(0)), segment); }
   tl::expected<SharedBytes, RestoreFailure> restored() {
     std::optional<tl::expected<SharedBytes, RestoreFailure>> outcome;
-    restore_entry(disk, "group", short_entry, [&](auto result) { outcome = std::move(result); });
+    restore_entry(disk, "group", short_entry, 1U << 20, [&](auto result) { outcome = std::move(result); });
     scheduler.run_until_idle();
     return outcome.value_or(SharedBytes());
   }
