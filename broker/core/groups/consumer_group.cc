@@ -20,6 +20,9 @@ constexpr Nanos kShareEveryPerPart = std::chrono::microseconds(100), kShareEvery
 /// A member's connection is checked this often while its heartbeat is late.
 constexpr Millis kCheckConnectionEvery{500};
 
+/// A member that reconnects at once has this time to reach a new coordinator. It allows for two attempts that time out.
+constexpr Millis kFindCoordinatorWithin{15'000};
+
 /// The first members of a group come at about the same time.
 constexpr std::int64_t kNewMs = 10'000;
 
@@ -55,6 +58,8 @@ ConsumerGroup::ConsumerGroup(std::string id, const StoredConsumerGroup& row, std
       }
     member.waits = !without(member.target, member.assigned).empty();
     if (!member.revoking.empty()) member.step_by = host_.now() + member.rebalance_timeout;
+    if (member.reconnects && !member.is_classic()) member.reconnect_by = host_.now() + kFindCoordinatorWithin;
+    next_session_ = std::min(next_session_, member.reconnect_by);
     heard(member);
   }
   // The topics are those of before until a heartbeat looks at them. That raises the epoch if they have changed.
@@ -203,6 +208,7 @@ void ConsumerGroup::subscribe(Member& member, const ConsumerBeat& request) {
   if (request.expression) next.expression = *request.expression;
   if (request.assignor) next.assignor = *request.assignor;
   next.user = next.expression.empty() ? std::string() : request.user;
+  next.reconnects = request.reconnects && request.connection.watches() && !member.instance;
   if (next == member) return;
   if (next.topics != member.topics || next.expression != member.expression || next.assignor != member.assignor ||
       next.user != member.user) {

@@ -117,6 +117,7 @@ std::string encode_consumer(const StoredConsumer& member) {
   for (const std::string& topic : member.topics) row.add_topics(topic);
   row.set_expression(member.expression);
   row.set_user(member.user);
+  row.set_reconnects(member.reconnects);
   row.set_assignor(member.assignor);
   store_partitions(member.assigned, *row.mutable_assigned());
   store_partitions(member.revoking, *row.mutable_revoking());
@@ -152,6 +153,7 @@ Result<StoredConsumer> decode_consumer(std::string_view key, std::string_view va
   std::ranges::sort(member.topics);
   member.expression = row.expression();
   member.user = row.user();
+  member.reconnects = row.reconnects();
   member.assignor = row.assignor();
   for (const auto& protocol : row.protocols()) member.protocols.push_back({protocol.name(), protocol.metadata()});
   return member;

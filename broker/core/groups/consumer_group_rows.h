@@ -40,6 +40,7 @@ struct StoredConsumer {
   std::string user;  ///< as in ConsumerBeat
   Partitions assigned, revoking, target;
   std::vector<GroupProtocol> protocols;  ///< of a member of the classic protocol; others have none
+  bool reconnects = false;               ///< it has no instance, and finds a new coordinator at once
   friend bool operator==(const StoredConsumer&, const StoredConsumer&) = default;
 };
 

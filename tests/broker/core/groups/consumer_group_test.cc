@@ -429,6 +429,28 @@ TEST_F(ConsumerGroupTest, AMemberHasFiveSecondsToReconnect) {
   EXPECT_EQ(group->member_count(), 2U) << "an instance keeps its place for a session";
 }
 
+TEST_F(ConsumerGroupTest, TheNextCoordinatorWaitsFifteenSecondsForAMemberThatReconnects) {
+  make();
+  const auto connection = std::make_shared<int>(0);
+  std::vector<StoredConsumer> members;
+  for (const std::string name : {"dies", "returns", "instance", "kafka"}) {
+    ConsumerBeat request = joins(name);
+    request.connection = ConnectionWatch(connection);
+    request.reconnects = name != "kafka";
+    if (name == "instance") request.name.instance = name;
+    beat(request);
+    const std::string key = consumer_key("g", name);
+    members.push_back(decode_consumer(key, coordinator.records.at(key)).value());
+  }
+  group = std::make_unique<ConsumerGroup>("g", StoredConsumerGroup{4, 4}, members, coordinator, limits);
+  pass(Millis(14'900));
+  EXPECT_EQ(group->member_count(), 4U);
+  beat(joins("returns"));
+  pass(Millis(200));
+  EXPECT_FALSE(group->assigns_to("dies"));
+  EXPECT_EQ(group->member_count(), 3U);
+}
+
 TEST_F(ConsumerGroupTest, SubscriptionsAreBounded) {
   limits.most_row_bytes = 100;
   make();
