@@ -79,7 +79,7 @@ struct Partition {
   std::size_t unspilled_batches_seen = 0;
   std::uint64_t garbage_seen = 0;  ///< what of its segments below the start the replica's sum counts
   std::uint64_t captured = 0;      ///< number of the last Capture that has it, or that it is younger than
-  Offset expired_below{0};         ///< at the leader: retention would move the start here, but a queue delays that
+  Offset expired_below{0};         ///< at the leader: a queue delays retention or compaction below this offset
   Offset compact_below{0};         ///< the offset behind the last request for compaction since the start
 };
 

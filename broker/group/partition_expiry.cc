@@ -14,26 +14,23 @@ constexpr std::size_t kPartitionsATurn = 64;
 /// Some applications take a new producer id for each transaction. A late marker or batch does not travel for so long.
 constexpr std::int64_t kKeptAfterMarkerMs = 3'600'000;
 
-/// Returns the first waiting or dead job that is not in its spool, or else the end of the range.
-Offset first_job_for_spool(const GroupShared& group, const PartitionId& partition, OffsetRange within) {
-  for (const QueueState* const queue : group.queues->in(partition))
-    for (auto at = queue->jobs.from(within.from); at != queue->jobs.ranges().end() && at->first < within.to; ++at)
-      if (const OpenJob& job = at->second.job;
-          queue->holds_log(job) && (job.state == JobState::waiting || job.state == JobState::dead))
-        within.to = std::max(at->first, within.from);
-  return within.to;
+/// Asks the queues to free the records below `wanted`. Returns the first one that they still need.
+std::optional<Offset> ask_queues_to_free(const GroupShared& group, Partition& partition, Offset wanted) {
+  const std::optional<Offset> held = group.queues->holds_from(partition.state.id());
+  if (!held || *held >= wanted) return std::nullopt;
+  partition.expired_below = std::max(partition.expired_below, wanted);
+  group.context.observer.queues_changed(group.id, partition.state.id());
+  return held;
 }
 
 /// `retention.ms` waits for the queues. `retention.bytes` waits for one check, and only for waiting and dead jobs. The
 /// last check has `announced` its cut to the queues.
 std::optional<Offset> cut_beside_queues(const GroupShared& group, Partition& partition,
                                         std::span<const RetentionSegment> segments, Offset wanted, Offset announced) {
-  const std::optional<Offset> held = group.queues->holds_from(partition.state.id());
-  if (!held || *held >= wanted) return wanted;
-  partition.expired_below = wanted;
-  group.context.observer.queues_changed(group.id, partition.state.id());
+  const std::optional<Offset> held = ask_queues_to_free(group, partition, wanted);
+  if (!held) return wanted;
   Offset most = retention_cut(partition.state.settings(), segments, std::nullopt).value_or(Offset(0));
-  if (announced < most) most = first_job_for_spool(group, partition.state.id(), {announced, most});
+  if (announced < most) most = group.queues->first_job_for_spool(partition.state.id(), {announced, most});
   std::optional<Offset> cut;
   for (const RetentionSegment& segment : segments)
     if (segment.next <= std::max(*held, most)) cut = segment.next;
@@ -55,6 +52,8 @@ void PartitionMachine::enforce_retention(bool clock_trusted) {
   for (auto& [id, partition] : group_.partitions) {
     const TopicSettings& settings = partition->state.settings();
     const Offset announced = std::exchange(partition->expired_below, Offset(0));
+    // Each replica compacts on its own, but only the leader can move jobs out of the way.
+    if (partition->log && settings.compacts()) ask_queues_to_free(group_, *partition, partition->log->sealed_end());
     if (partition->memory || !settings.deletes() || (settings.retention_ms < 0 && settings.retention_bytes < 0))
       continue;
     segments.clear();

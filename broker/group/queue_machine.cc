@@ -102,6 +102,15 @@ std::optional<Offset> QueueMachine::holds_from(const PartitionId& partition) con
   return lowest;
 }
 
+Offset QueueMachine::first_job_for_spool(const PartitionId& partition, OffsetRange within) const {
+  for (const QueueState* const queue : in(partition))
+    for (auto at = queue->jobs.from(within.from); at != queue->jobs.ranges().end() && at->first < within.to; ++at)
+      if (const OpenJob& job = at->second.job;
+          queue->holds_log(job) && (job.state == JobState::waiting || job.state == JobState::dead))
+        within.to = std::max(at->first, within.from);
+  return within.to;
+}
+
 // ---- Leadership ----
 
 void QueueMachine::tell(const PartitionId& partition) const {

@@ -35,8 +35,12 @@ class QueueMachine final : public StateMachine, private ChangedQueues {
   const AttachedQueues& all() const { return queues_; }
   const QueueState* find(const PartitionId& partition, QueueId queue) const;
   std::vector<const QueueState*> in(const PartitionId& partition) const;
-  /// The lowest offset that `retention.ms` must not delete; nullopt: there is none.
+
+  // ---- The records that queues still need. Retention, compaction and trims ask here ----
+  /// The lowest offset that `retention.ms` and compaction must not delete; nullopt: there is none.
   std::optional<Offset> holds_from(const PartitionId& partition) const;
+  /// Returns the first waiting or dead job that is not in its spool, or else the end of the range.
+  Offset first_job_for_spool(const PartitionId& partition, OffsetRange within) const;
 
   // ---- The leader ----
   /// Returns the open log. The group is ready.

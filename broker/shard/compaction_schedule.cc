@@ -56,7 +56,8 @@ CompactionSchedule::Dirt CompactionSchedule::dirt_of(const CompactionFacts& fact
 }
 
 std::optional<CompactionSchedule::Due> CompactionSchedule::due(const CompactionFacts& facts) const {
-  if (facts.now < next_try_ || facts.sealed_end < facts.log.compaction.clean_end) return std::nullopt;
+  if (facts.now < next_try_ || std::min(facts.sealed_end, facts.stable_end) < facts.log.compaction.clean_end)
+    return std::nullopt;
   const CompactionSettings& settings = facts.settings.compaction;
   storage::PassPlan plan{facts.stable_end};
   if (settings.min_lag_ms > 0) plan.young_after_ms = facts.wall_ms - settings.min_lag_ms;

@@ -16,7 +16,8 @@ struct CompactionFacts {
   const TopicSettings& settings;
   storage::LogState log;  ///< its spilled state
   std::uint64_t size_bytes = 0;
-  Offset sealed_end, stable_end;
+  Offset sealed_end;
+  Offset stable_end;  ///< open transactions and unfinished jobs need the records from here on
   std::optional<std::int64_t> unsealed_since_ms;
   std::int64_t wall_ms = 0;
   SteadyTime now{0};

@@ -4,6 +4,7 @@
 #include <iterator>
 #include <set>
 
+#include "broker/group/queue_machine.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
@@ -26,6 +27,11 @@ bool Compactor::Target::may_be_compacted() const {
          !partition->repairing && !replica->stopped() && !replica->held();
 }
 
+Offset Compactor::Target::free_below() const {
+  const Offset stable = partition->state.last_stable_offset();
+  return std::min(stable, replica->queues().holds_from(partition->state.id()).value_or(stable));
+}
+
 Compactor::Target Compactor::find(const Key& key) const {
   const auto replica = std::ranges::find(replicas_, key.first, &Replica::group);
   return replica == replicas_.end() ? Target() : Target{replica->get(), (*replica)->find(key.second)};
@@ -37,7 +43,7 @@ CompactionFacts Compactor::facts_of(const Target& target) const {
           .log = log.spilled_state(),
           .size_bytes = log.size_bytes(),
           .sealed_end = log.sealed_end(),
-          .stable_end = target.partition->state.last_stable_offset(),
+          .stable_end = target.free_below(),
           .unsealed_since_ms = log.unsealed_since_ms(),
           .wall_ms = context_.time.now(context_.clock).count(),
           .now = context_.clock.steady(),
@@ -101,6 +107,11 @@ bool Compactor::step() {
     return true;
   }
   if (yields_to_journal()) return false;
+  // A queue may have come to need records since the pass began.
+  if (target.free_below() < std::min(pass_->plan().stable_end, target.partition->log->sealed_end())) {
+    end_pass(target);
+    return true;
+  }
   const std::size_t in_flight = context_.disk.in_flight();
   const Result<Progress> progress = run_slice();
   target.replica->count_log(*target.partition);

@@ -44,6 +44,8 @@ class Compactor {
     Replica* replica = nullptr;
     Partition* partition = nullptr;  ///< nullptr: it is gone
     bool may_be_compacted() const;
+    /// Open transactions and unfinished jobs need the records from here on.
+    Offset free_below() const;
   };
   Target find(const Key& key) const;
   CompactionFacts facts_of(const Target& target) const;

@@ -90,6 +90,12 @@ void JobBoard::note(JobEvent event, JobNote note) {
   state_.tally(event).last = std::move(note);
 }
 
+void JobBoard::count_lost(std::uint64_t jobs, Offset last, std::int64_t now_ms) {
+  if (jobs == 0) return;
+  count(JobEvent::lost, jobs);
+  note(JobEvent::lost, {.offset = last, .time_ms = now_ms});
+}
+
 void JobBoard::set_spool(const TopicId& spool, std::uint64_t segment_bytes) {
   CHECK(!state_.spool, "a spool stays until its queue is detached");
   state_.spool = PartitionId{spool, kSpoolIndex};

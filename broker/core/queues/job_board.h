@@ -36,6 +36,9 @@ class JobBoard {
   void set_next(Offset next);
   void count(JobEvent event, std::uint64_t jobs);
   void note(JobEvent event, JobNote note);
+  /// Counts jobs whose records are gone. They have left the board already, and `last` is one of them.
+  void count_lost(std::uint64_t jobs, Offset last, std::int64_t now_ms);
+  void count_gaps_from(Offset offset) { note(JobEvent::purged, {.offset = offset}); }
   /// The partition exists when this change is applied.
   void set_spool(const TopicId& spool, std::uint64_t segment_bytes);
   /// See RunSet::apply().

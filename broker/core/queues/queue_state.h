@@ -28,7 +28,7 @@ struct JobNote {
 };
 struct JobTally {
   std::uint64_t count = 0;
-  JobNote last;  ///< only of `retried`, `dead` and `lost`
+  JobNote last;  ///< of `retried`, `dead` and `lost`. That of `purged` stores counts_gaps_from()
 };
 
 /// All of the state but the open jobs. A copy is cheap.
@@ -46,6 +46,9 @@ struct QueueHead {
 
   JobTally& tally(JobEvent event) { return tallies[static_cast<std::size_t>(event)]; }
   const JobTally& tally(JobEvent event) const { return tallies[static_cast<std::size_t>(event)]; }
+  /// An unread offset from here on is a lost job if its record is missing. Earlier gaps may be older than the queue.
+  /// It is -1 until the first leader has set it.
+  Offset counts_gaps_from() const { return tally(JobEvent::purged).last.offset; }
 };
 
 struct QueueState : QueueHead {
@@ -54,12 +57,12 @@ struct QueueState : QueueHead {
   QueueState& operator=(const QueueState&) = delete;
 
   bool keeps() const { return rules.keep || rules.per_key != 0; }
-  /// Whether `retention.ms` waits for this job. A job that was only read ahead counts as unread.
+  /// Whether `retention.ms` and compaction wait for this job. A job that was only read ahead counts as unread.
   bool holds_log(const OpenJob& job) const {
     const bool is_untouched = job.state == JobState::ready && job.attempts == 0 && !job.was_due;
     return !job.is_spooled() && !job.unreadable && (keeps() || !is_untouched);
   }
-  /// The lowest offset that `retention.ms` must not delete; nullopt: there is none.
+  /// The lowest offset that `retention.ms` and compaction must not delete; nullopt: there is none.
   std::optional<Offset> holds_from() const {
     for (const auto& [from, range] : jobs.ranges())
       if (holds_log(range.job)) return from;

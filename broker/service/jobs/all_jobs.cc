@@ -15,8 +15,7 @@ void count_changed(JobsStep& step, std::uint64_t jobs) {
 /// Unread offsets count as jobs, because only reading could tell the markers from them.
 void skip_unread(JobsStep& step, Offset next) {
   const Offset from = step.site.state().next, start = std::max(from, step.site.partition().start_offset());
-  step.site.board().count(JobEvent::lost, size_of({from, start}));
-  if (start > from) step.site.board().note(JobEvent::lost, {.offset = start.plus(-1), .time_ms = step.site.now_ms()});
+  step.site.board().count_lost(size_of({from, start}), start.plus(-1), step.site.now_ms());
   if (next > start) count_changed(step, size_of({start, next}));
   step.site.board().set_next(next);
 }
@@ -28,6 +27,7 @@ void end_walk(const JobsStepPtr& step) {
     count_changed(*step, site.board().erase({Offset(0), site.state().next}));
     skip_unread(*step, std::clamp(Offset(step->question.reset()), site.partition().start_offset(),
                                   site.partition().end_offset()));
+    site.board().count_gaps_from(site.partition().end_offset());
   }
   --site.walks;
   site.commit([step] { step->finish(); });

@@ -30,7 +30,7 @@ class SpoolMove : public std::enable_shared_from_this<SpoolMove> {
   bool copy_job(const SeenJob& seen, const JobsRecord& found) {
     if (!is_unchanged(seen)) return true;
     if (found.compacted) {
-      site_.board().count(JobEvent::done, site_.board().erase(range_of(seen.offset)));
+      site_.board().count_lost(site_.board().erase(range_of(seen.offset)), seen.offset, site_.now_ms());
       site_.may_end_command();
       ++moved_.compacted;
       return true;

@@ -22,7 +22,7 @@ struct MovePlan {
 
 struct Moved {
   std::size_t jobs = 0, bytes = 0;
-  std::size_t compacted = 0;           ///< these jobs have lost their records, and are done
+  std::size_t compacted = 0;           ///< these jobs have no records any more, and count as lost
   std::vector<Offset> unmovable = {};  ///< these fit no entry, or have no record
 };
 

@@ -40,8 +40,7 @@ void SpoolSweeper::drop_missing() {
   }
   if (lost == 0) return;
   log_warn("queue {:?} has lost {} jobs, which this replica's spool lacks", site_.state().name, lost);
-  board.count(JobEvent::lost, lost);
-  board.note(JobEvent::lost, {.offset = last, .time_ms = site_.now_ms()});
+  board.count_lost(lost, last, site_.now_ms());
   site_.commit([] {});
 }
 

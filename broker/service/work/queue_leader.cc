@@ -29,6 +29,15 @@ JobMemory& job_memory_of(QueuesOfShard& shard, RaftGroupId group) {
   return own;
 }
 
+/// The offsets of `range` for which the batch has no record any more. Markers and aborted records are no jobs.
+std::uint64_t gaps_in(const JobBatch& batch, const OffsetRange& range) {
+  if (range.from >= range.to || !batch.has_jobs || batch.part.unreadable) return 0;
+  if (!batch.part.records) return parse_batch_header(batch.stored)->filler() ? size_of(range) : 0;
+  const auto& records = batch.part.records->records();
+  const auto at = [&](Offset offset) { return std::ranges::lower_bound(records, offset, {}, &RecordView::offset); };
+  return size_of(range) - static_cast<std::uint64_t>(at(range.to) - at(range.from));
+}
+
 }  // namespace
 
 QueueLeader::QueueLeader(QueuesOfShard& shard, Replica& replica, const std::shared_ptr<QueueState>& applied)
@@ -42,6 +51,11 @@ QueueLeader::QueueLeader(QueuesOfShard& shard, Replica& replica, const std::shar
       records_(std::make_shared<JobRecords>(shard.cache, *this, [this] { resume_takes(); })),
       spool_(std::make_unique<Spool>(shard.context, *this, shard.spools)) {
   leases_.take_over(now());
+  if (state().counts_gaps_from() >= Offset(0)) return;
+  // Compaction has not thinned the active segment so far, but it will not wait for a queue without `keep`.
+  const Partition& led = partition();
+  board_.count_gaps_from(led.state.settings().compacts() && !state().keeps() ? led.log->sealed_end()
+                                                                             : led.state.end_offset());
 }
 
 QueueLeader::~QueueLeader() {
@@ -154,6 +168,14 @@ void QueueLeader::drop_lost_jobs(const JobTime& time) {
            start.value);
 }
 
+void QueueLeader::count_removed(std::uint64_t jobs, Offset last, const JobTime& time) {
+  board_.count_lost(jobs, last, time.wall_ms);
+  if (jobs == 0 || !shard_.loss_lines.take(shard_.context.clock.steady())) return;
+  const TopicInfo* const topic = shard_.context.view.find(state().partition.topic);
+  log_warn("queue '{}' has lost {} jobs: compaction or damage removed their records from partition {} of topic '{}'",
+           state().name, jobs, state().partition.index.value, topic ? topic->name : state().partition.topic.hex());
+}
+
 bool QueueLeader::may_wake(const DueOrder& job) const { return state().rules.per_key == 0 || spool_->may_wake(job); }
 
 bool QueueLeader::wake_next(const JobTime& time) {
@@ -202,18 +224,26 @@ bool QueueLeader::read(std::uint64_t wanted, JobRecords::Load load, const JobTim
   if (!may_read(wanted)) return false;
   JobIntake intake(board_, leases_, options(), wanted, time);
   const Offset until = end();
+  std::uint64_t gaps = 0;
+  Offset last_gap;
   for (std::size_t bytes = 0; bytes <= 2 * options().read_bytes && intake.next() < until && !intake.is_over();) {
     const JobBatch* const batch = records_->find(intake.next(), intake.has_enough() ? JobRecords::Load::nothing : load);
     if (batch == nullptr) break;
     const JobBatch::Part& part = batch->part;
     bytes += part.records ? part.records->memory_bytes() : batch->stored.size();
+    const Offset from = std::max(intake.next(), state().counts_gaps_from());
     if (part.unreadable)
       intake.add_unreadable(part.range.to, *part.unreadable);
     else
       intake.add(part.records ? std::span(part.records->records()) : std::span<const RecordView>(), part.range.to);
+    if (const std::uint64_t missing = gaps_in(*batch, {from, intake.next()}); missing != 0) {
+      gaps += missing;
+      last_gap = from;
+    }
     if (!intake.has_jobs_to_take()) records_->passed(intake.next());
   }
   intake.finish();
+  count_removed(gaps, last_gap, time);
   log_->may_cut();
   read_to_ = state().next;
   if (read_to_ != first) unread_since_ms_.reset();

@@ -93,6 +93,7 @@ class QueueLeader final : public SpoolHost, public std::enable_shared_from_this<
   Offset end() const;
   void catch_up(const JobTime& time);
   void drop_lost_jobs(const JobTime& time);
+  void count_removed(std::uint64_t jobs, Offset last, const JobTime& time);
   bool wake_next(const JobTime& time);
   bool may_wake(const DueOrder& job) const;
   bool may_read(std::uint64_t wanted);

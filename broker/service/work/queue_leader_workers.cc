@@ -119,10 +119,10 @@ bool QueueLeader::take_stored(Taking& taking, OffsetRange& wanted, const OpenJob
                  taking.time);
     return true;
   }
-  // Compaction has removed these records.
+  // Compaction or damage has removed these records.
   const Offset most = std::min(board_.jobs().from(next)->second.to, batch->part.range.to);
   while (next < most && !has_record()) next = next.next();
-  board_.count(JobEvent::done, board_.erase({wanted.from, next}));
+  count_removed(board_.erase({wanted.from, next}), next.plus(-1), taking.time);
   return true;
 }
 

@@ -182,20 +182,6 @@ TEST_F(QueueSpool, DeadJobsExpireOnlyWithoutKeep) {
   EXPECT_EQ(figures().expired_total(), 58U);
 }
 
-TEST_F(QueueSpool, ACompactedJobIsDoneInsteadOfMoved) {
-  TopicSettings compacted;
-  compacted.cleanup = CleanupPolicy::compacts;
-  compacted.compaction.max_lag_ms = 10'000;
-  begin({}, 1, compacted);
-  publish_delayed(8, 1h);
-  publish_delayed(1, 1h);
-  run(60s);
-  ASSERT_EQ(values().size(), 1U);
-  publish_delayed(1, 1h);
-  EXPECT_EQ(jobs(), "2 waiting");
-  EXPECT_EQ(figures().done_total(), 8U);
-}
-
 TEST_F(QueueSpool, ItsFilesGoWithItsQueue) {
   begin();
   publish_delayed(100, 1h);

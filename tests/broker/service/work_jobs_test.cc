@@ -247,17 +247,5 @@ TEST_F(WorkJobs, ALargeBatchRunsAndAnUnreadableOneIsOneDeadJob) {
   EXPECT_EQ(jobs(), "6 running, 1 dead");
 }
 
-TEST_F(WorkJobs, AnOpenJobIsDoneWhenCompactionRemovesItsRecord) {
-  TopicSettings compacted;
-  compacted.cleanup = CleanupPolicy::compacts;
-  compacted.compaction.max_lag_ms = 10'000;
-  begin({}, 1, compacted);
-  publish({{.key = "a"}, {.key = "b"}, {.key = "a"}, {.key = "c"}});
-  publish({{.key = "a"}});
-  run(60s);
-  EXPECT_EQ(take(worker()), "1 3-4");
-  EXPECT_EQ(figures().done_total(), 2U);
-}
-
 }  // namespace
 }  // namespace sluice::broker

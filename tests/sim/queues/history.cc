@@ -149,12 +149,12 @@ std::optional<History::Exits> History::leave(Job& job) {
   const bool dead = may_die(job, job.is.attempts), runs = job.is.state == JobState::running;
   const bool alive = job.is.state != JobState::dead || is_ordered(Order::Verb::redrive, offset, true, now_, now_);
   Exits exits;
-  exits[kDone] = compacted || (runs && job.leases.back().outcome == JobOutcome::done);
+  exits[kDone] = runs && job.leases.back().outcome == JobOutcome::done;
   exits[kPurged] = (dead && is_ordered(Order::Verb::purge, offset, true, now_, now_)) ||
                    (alive && is_ordered(Order::Verb::purge, offset, false, now_, now_));
   exits[kExpired] = dead && !state_.rules.keep && around_.log.retention &&
                     now_ + std::chrono::abs(around_.wrong_clock.skew) >= job.alive_at + *around_.log.retention;
-  exits[kLost] = in_log && offset < state_.start;
+  exits[kLost] = compacted || (in_log && offset < state_.start);
   if (exits.none()) violate("vanished job", offset, "has left without a cause");
   if (compacted && !runs && exits.count() == 1) around_.count("compacted jobs");
   if (runs) end_lease(job, std::nullopt);

@@ -132,9 +132,9 @@ TEST_F(JobHistory, FindsADoneThatNobodySent) {
 TEST_F(JobHistory, LetsCompactionTakeOnlyAReplacedRecord) {
   log.compacted = true;
   const Offset first = read({.key = "a"}), second = read({.key = "a"});
-  remove(first, kDone);
+  remove(first, kLost);
   EXPECT_EQ(verdict, "");
-  remove(second, kDone);
+  remove(second, kLost);
   EXPECT_EQ(verdict, "vanished job");
 }
 

@@ -1,0 +1,75 @@
+// Compaction, trims and damage meet the records that a queue still needs.
+#include "tests/broker/service/spool_machine.h"
+
+namespace sluice::broker {
+namespace {
+
+using namespace std::chrono_literals;
+
+struct NeededRecords : testing::Test, SpoolMachine {
+  void begin_compacted(const QueueRules& rules) {
+    TopicSettings compacted;
+    compacted.cleanup = CleanupPolicy::compacts;
+    compacted.compaction.max_lag_ms = 10'000;
+    begin(rules, 1, compacted);
+  }
+  /// Only the offsets 1, 3 and 5 have the latest records of their keys.
+  void publish_replaced() {
+    publish({{.key = "a"}, {.key = "b"}, {.key = "a"}, {.key = "c"}});
+    publish({{.key = "a"}});
+    publish({{.key = "a"}});
+  }
+};
+
+TEST_F(NeededRecords, CompactionWaitsForAQueueThatKeeps) {
+  begin_compacted({.keep = true});
+  publish_replaced();
+  run(90s);
+  EXPECT_GT(figures().held_bytes(), 0U);
+  TestWorker& one = worker();
+  EXPECT_EQ(take(one), "0-5");
+  EXPECT_EQ(settle(one, 0, JobOutcome::done, 2), "ok");
+  run(20s);
+  EXPECT_EQ(values().size(), 6U);
+  EXPECT_EQ(settle(one, 2, JobOutcome::done, 4), "ok");
+  run(20s);
+  EXPECT_EQ(values().size(), 3U);
+  EXPECT_EQ(jobs(), "");
+}
+
+TEST_F(NeededRecords, WithoutKeepCompactedJobsAreLostAndNotDone) {
+  begin_compacted({});
+  publish_replaced();
+  run(60s);
+  restart();
+  TestWorker& one = worker();
+  for (int round = 0; round < 3; ++round) take(one);
+  EXPECT_EQ(jobs(), "3 running, 3 lost");
+  EXPECT_EQ(figures().done_total(), 0U);
+}
+
+TEST_F(NeededRecords, GapsFromBeforeTheQueueAreNoLoss) {
+  begin_compacted({});
+  submit(DetachQueueCommand{partition(), kQueue});
+  publish_replaced();
+  run(60s);
+  submit(AttachQueueCommand{partition(), kQueue, "mailer", {}});
+  run(1s);
+  EXPECT_EQ(take(worker()), "1 3 5");
+  EXPECT_EQ(jobs(), "3 running");
+}
+
+TEST_F(NeededRecords, WaitingAndDeadJobsMoveOutOfCompactionsWay) {
+  begin_compacted({});
+  publish_dead(1);
+  publish_delayed(3, 1h);
+  publish_delayed(1, 1h);
+  run(90s);
+  EXPECT_EQ(values().size(), 1U);
+  EXPECT_EQ(jobs(), "4 waiting, 1 dead");
+  skip(1h);
+  EXPECT_EQ(work_for(2s), offsets(1, 5));
+}
+
+}  // namespace
+}  // namespace sluice::broker
