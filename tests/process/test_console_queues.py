@@ -61,7 +61,7 @@ class OneNode(ConsoleSetUp, CliTest):
         wait_until(lambda: self.problems() == {"queue_lost": "warning"}, "the status has the loss")
         self.assertEqual((self.run_cli("status").status, queue_metrics(self.node)["outcomes_total lost"]), (WARNINGS, 3))
         self.ok("queue", "set", "q", "keep=false")
-        self.assertEqual(self.problems(), {"queue_lost": "notice"})
+        self.assertEqual(self.problems(), {"queue_lost": "warning"})
 
     def test_a_key_a_transaction_and_retention_are_explained(self):
         def causes():

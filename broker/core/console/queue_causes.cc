@@ -14,7 +14,9 @@ namespace {
 
 /// A shorter wait or run explains nothing.
 constexpr std::int64_t kNoticeableMs = 5'000;
-constexpr std::int64_t kLongUnattendedMs = 300'000, kLongRunMs = 3'600'000;
+constexpr std::int64_t kLongStallMs = 300'000, kLongRunMs = 3'600'000;
+/// One bad job fails so often by default, and that is no fault of its queue.
+constexpr std::uint64_t kFailuresOfOneJob = 10;
 /// A death or a loss is new for so long. Nobody has to dismiss its warning.
 constexpr std::int64_t kNewEventMs = 3'600'000;
 constexpr std::int64_t kRecentFailureMs = 60'000, kLossIsToldMs = 7 * 86'400'000LL;
@@ -47,6 +49,12 @@ struct QueueCauseList {
     found.insert(place, std::move(cause));
   }
 
+  bool has_stopped_reading() const {
+    return !jobs.at_blocked_limit.empty() || !jobs.at_memory_limit.empty() || !jobs.at_open_limit.empty();
+  }
+  /// The time for which jobs have been ready while their partitions finished none.
+  std::int64_t stalled_ms() const { return jobs.ready == 0 ? 0 : std::min(jobs.oldest_ready_ms, jobs.ready_idle_ms); }
+
   void service() {
     if (!jobs.is_whole())
       add({"not_served", true,
@@ -62,15 +70,20 @@ struct QueueCauseList {
            true});
     if (!jobs.disk_full.empty())
       add({"disk_full", true,
-           fmt::format("The disk with {} is full. Workers go on, but new jobs are refused, and waiting and dead jobs "
-                       "stay in memory.",
-                       jobs.disk_full),
+           fmt::format("The disk with {} is full. New jobs are refused, and waiting and dead jobs stay in memory. {}",
+                       jobs.disk_full,
+                       has_stopped_reading() ? "They fill a limit, so ready and due jobs wait too." : "Workers go on."),
            "Make room on the disk; `sluice status` says how. The queue then goes on by itself."});
     if (jobs.partitions == 0)
       add({"no_topics", false, "The queue has no topic that you may see.",
            command("set", "--topic TOPIC") + " adds one."});
     if (queue.rules.paused)
-      add({"paused", true, "The queue is paused, so no job starts.", command("resume") + " ends that."});
+      add({"paused",
+           true,
+           "The queue is paused, so no job starts.",
+           command("resume") + " ends that.",
+           {},
+           stalled_ms() >= kLongStallMs});
   }
 
   void losses() {
@@ -78,12 +91,13 @@ struct QueueCauseList {
     const bool is_new = jobs.last_lost->age_ms < kNewEventMs;
     add({"lost",
          is_new,
-         fmt::format(
-             "{} lost, because retention or a trim deleted the records first. The latest loss was {} ago, at {}.",
-             sum_is(jobs.lost_total), phrase::duration(jobs.last_lost->age_ms), jobs.last_lost->id),
+         fmt::format("{} lost, because retention, compaction or a trim deleted the records first. The latest loss was "
+                     "{} ago, at {}.",
+                     sum_is(jobs.lost_total), phrase::duration(jobs.last_lost->age_ms), jobs.last_lost->id),
          "Publish these jobs again, unless they were meant to expire. " +
-             (queue.rules.keep ? "Raise the topic's retention.bytes or add workers, and trim only finished jobs."
-                               : command("set", "keep=true") + " makes retention.ms wait for unread jobs."),
+             (queue.rules.keep
+                  ? "Raise the topic's retention.bytes or add workers, and trim only finished jobs."
+                  : command("set", "keep=true") + " makes retention.ms and compaction wait for unread jobs."),
          {},
          is_new});
   }
@@ -98,7 +112,16 @@ struct QueueCauseList {
                        phrase::duration(jobs.oldest_unattended_ms)),
            fmt::format("Start a worker, or look at its log. {} is for a queue that nobody needs.", command("delete")),
            {},
-           jobs.oldest_unattended_ms >= kLongUnattendedMs});
+           jobs.oldest_unattended_ms >= kLongStallMs});
+    else if (stalled_ms() >= (jobs.running == 0 ? kLongStallMs : kLongRunMs) && !has_stopped_reading() &&
+             !has("unreadable") && !has("failing"))
+      add({"stuck",
+           true,
+           fmt::format("{} ready, and none has been done for {}. {} running at {}.", sum_is(jobs.ready),
+                       phrase::duration(stalled_ms()), sum_is(jobs.running), phrase::count(queue.workers, "worker")),
+           fmt::format("Look at the workers' logs, and restart those that hang. {} names them.", command("describe")),
+           {},
+           true});
     else if (jobs.ready > 0 && jobs.oldest_ready_ms >= kNoticeableMs && !has("limit") && !has("unreadable"))
       add({"workers_busy", false,
            fmt::format("{} ready, and the oldest has waited for {}. {} running at {}.", sum_is(jobs.ready),
@@ -196,14 +219,33 @@ struct QueueCauseList {
   }
 
   /// A failure explains something while its job may still wait for the next attempt.
-  void failures() {
+  bool is_retrying() const {
     const auto& job = jobs.last_retried;
-    if (!job || jobs.unfinished() == jobs.dead) return;
+    if (!job || jobs.unfinished() == jobs.dead) return false;
     const auto& steps = queue.rules.backoff;
     const std::int64_t backoff_ms = jobs.waiting == 0 || steps.empty()
                                         ? 0
                                         : steps[std::clamp<std::size_t>(job->attempts, 1, steps.size()) - 1].count();
-    if (job->age_ms >= kRecentFailureMs + 2 * backoff_ms) return;
+    return job->age_ms < kRecentFailureMs + 2 * backoff_ms;
+  }
+
+  void only_failures() {
+    const std::int64_t failing_ms = std::min(jobs.failing_ms, jobs.idle_ms);
+    if (jobs.failures_in_a_row <= kFailuresOfOneJob || failing_ms < kLongStallMs) return;
+    if (!is_retrying() && !(jobs.last_dead && jobs.last_dead->age_ms < kNewEventMs)) return;
+    add({"failing",
+         true,
+         fmt::format("No job has been done for {}, and {} have failed.", phrase::duration(failing_ms),
+                     phrase::count(jobs.failures_in_a_row, "attempt")),
+         fmt::format("{} shows the reasons. {} saves the attempts while you repair the cause.", command("peek"),
+                     command("pause")),
+         {},
+         true});
+  }
+
+  void failures() {
+    if (!is_retrying()) return;
+    const auto& job = jobs.last_retried;
     add({"retrying", false,
          fmt::format("Attempt {} of job {} failed {} ago{}.", job->attempts, job->id, phrase::duration(job->age_ms),
                      reason_suffix(*job)),
@@ -232,7 +274,7 @@ struct QueueCauseList {
     if (jobs.held_bytes == 0) return;
     add({"retention",
          true,
-         fmt::format("Unfinished jobs keep {} that retention would delete.", sum_text(size_text(jobs.held_bytes))),
+         fmt::format("Unfinished jobs keep {} from retention or compaction.", sum_text(size_text(jobs.held_bytes))),
          fmt::format("Let workers finish them, or drop them with {}. The topic's retention.bytes limits the space.",
                      command("purge")),
          {},
@@ -248,6 +290,7 @@ std::vector<QueueCause> causes_of(const QueueFigures& queue, const JobSums& jobs
   list.losses();
   list.limits();
   list.long_run();
+  list.only_failures();
   list.workers();
   list.deaths();
   list.failures();

@@ -39,6 +39,10 @@ struct JobSums {
   std::uint64_t done_total = 0, retried_total = 0, dead_total = 0, purged_total = 0, expired_total = 0, lost_total = 0;
   double done_a_second = 0, failed_a_second = 0;  ///< only a survey has rates
   std::uint64_t held_bytes = 0, spool_bytes = 0;
+  /// The time since the last done job: in all partitions, and in those with ready jobs.
+  std::int64_t idle_ms = INT64_MAX, ready_idle_ms = INT64_MAX;
+  std::uint64_t failures_in_a_row = 0;  ///< since the last done job of each partition
+  std::int64_t failing_ms = 0;          ///< since the first of them
 
   std::optional<SampleJob> longest_running = {}, last_retried = {}, last_dead = {}, last_lost = {};
   std::optional<SampleJob> blocker = {};  ///< it blocks most others

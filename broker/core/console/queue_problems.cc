@@ -19,7 +19,8 @@ std::vector<Problem> problems_of_queues(const Figures& figures, const Access& ri
     const JobSums jobs = queue.seen_by(rights);
     for (const QueueCause& cause : causes_of(queue, jobs)) {
       if (!cause.is_problem) continue;
-      const bool is_fault = cause.code == "lost" && queue.rules.keep;
+      // The other jobs move beside these three.
+      const bool is_fault = cause.code != "dead" && cause.code != "long_running" && cause.code != "retention";
       gravest.emplace(std::pair(is_fault, jobs.unfinished()),
                       Problem{"queue_" + cause.code, is_fault ? warning : notice,
                               fmt::format("queue '{}': {}", phrase::shortened(queue.name), phrase::clause(cause.text)),

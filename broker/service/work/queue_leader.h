@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "broker/core/queues/job_leases.h"
+#include "broker/core/queues/job_progress.h"
 #include "broker/core/queues/lease_clock.h"
 #include "broker/group/queue_log.h"
 #include "broker/service/spool/spool_share.h"
@@ -113,6 +114,7 @@ class QueueLeader final : public SpoolHost, public std::enable_shared_from_this<
   const std::shared_ptr<const QueueState> applied_;
   JobBoard board_;
   JobLeases leases_;
+  JobProgress progress_;
   const std::shared_ptr<JobRecords> records_;
   std::vector<UniqueFunction<void()>> after_load_;
   std::uint64_t last_wanted_ = 1;  ///< by a take

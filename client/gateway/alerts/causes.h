@@ -18,7 +18,8 @@ inline constexpr std::array kCauses = {
     Cause{"groups_without_leader",
           "moves_stuck moves_blocked "
           "nodes_down nodes_silent link_broken replicas_behind journal_nearly_full group_stuck group_without_members "
-          "group_member_gone lag_grows queue_no_workers transaction_stuck instances_silent service_without_instances"},
+          "group_member_gone lag_grows queue_no_workers queue_stuck transaction_stuck instances_silent "
+          "service_without_instances"},
     Cause{"nodes_down", "nodes_silent link_broken replicas_behind"},
     Cause{"moves_blocked", "zones_broken"},
     Cause{"shard_stuck", "nodes_silent replicas_behind"},

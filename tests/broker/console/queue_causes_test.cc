@@ -58,9 +58,44 @@ TEST_F(QueueCauses, ReadyJobsNeedAWorkerInTheirPartition) {
   led().set_workers(0);
   EXPECT_EQ(codes(), "no_workers! ");
   led().set_oldest_ready_ms(5 * kOneMinuteMs);
-  EXPECT_EQ(codes(), "no_workers! queue_no_workers ");
+  EXPECT_EQ(codes(), "no_workers! queue_no_workers! ");
   queue.definition.rules.paused = true;
   EXPECT_EQ(codes(), "paused! ");
+}
+
+TEST_F(QueueCauses, ReadyJobsWithoutProgressAreAWarningWhateverTheCause) {
+  led().set_ready(50);
+  led().set_oldest_ready_ms(90 * kOneMinuteMs);
+  led().set_idle_ms(5 * kOneMinuteMs - 1);
+  EXPECT_EQ(codes(), "workers_busy ");
+  led().set_idle_ms(5 * kOneMinuteMs);
+  EXPECT_EQ(codes(), "stuck! queue_stuck! ") << "although the other partition finishes jobs";
+  led().set_running(1);
+  EXPECT_EQ(codes(), "workers_busy ") << "a job may take long";
+  led().set_idle_ms(60 * kOneMinuteMs);
+  EXPECT_EQ(codes(), "stuck! queue_stuck! ");
+  queue.definition.rules.paused = true;
+  EXPECT_EQ(codes(), "paused! queue_paused! ");
+}
+
+TEST_F(QueueCauses, FailuresAreAWarningWhileNoJobSucceeds) {
+  led().set_running(1);
+  set(led().mutable_last_retried(), 0);
+  led().set_failures_in_a_row(11);
+  led().set_failing_ms(5 * kOneMinuteMs);
+  led().set_idle_ms(5 * kOneMinuteMs);
+  EXPECT_EQ(codes(), "retrying ");
+  led(0).set_idle_ms(5 * kOneMinuteMs);
+  EXPECT_EQ(codes(), "failing! retrying queue_failing! ");
+  led().set_failures_in_a_row(10);
+  EXPECT_EQ(codes(), "retrying ");
+}
+
+TEST_F(QueueCauses, WorkersDoNotGoOnWithAFullDiskAndAFullLimit) {
+  led().set_disk_full(true);
+  EXPECT_TRUE(text().ends_with("Workers go on.")) << text();
+  led().set_at_open_limit(true);
+  EXPECT_TRUE(text().ends_with("ready and due jobs wait too.")) << text();
 }
 
 TEST_F(QueueCauses, APoisonJobIsNamedWhileItWaitsAndWhenItIsDead) {
@@ -90,10 +125,10 @@ TEST_F(QueueCauses, AHangingWorkerIsNamed) {
   EXPECT_EQ(codes(), "long_running! queue_long_running ");
 }
 
-TEST_F(QueueCauses, OnlyANewLossWithKeepIsAProblemOfTheBroker) {
+TEST_F(QueueCauses, EachNewLossIsAWarning) {
   led().set_lost_total(100);
   set(led().mutable_last_lost(), 59);
-  EXPECT_EQ(codes(), "lost! queue_lost ");
+  EXPECT_EQ(codes(), "lost! queue_lost! ");
   queue.definition.rules.keep = true;
   EXPECT_EQ(codes(), "lost! queue_lost! ");
   EXPECT_TRUE(problems_of(figures(), Access()).empty());
@@ -107,7 +142,7 @@ TEST_F(QueueCauses, ALimitNamesTheJobThatBlocksMost) {
   set(led().mutable_blocker(), 0);
   EXPECT_EQ(codes(), "blocked ");
   led().set_at_open_limit(true);
-  EXPECT_EQ(codes(), "limit! queue_limit ");
+  EXPECT_EQ(codes(), "limit! queue_limit! ");
   EXPECT_TRUE(text().ends_with("Job mail/1/17 is ready, and blocks 99,999 jobs of its key.")) << text();
 }
 

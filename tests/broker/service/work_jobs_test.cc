@@ -87,6 +87,23 @@ TEST_F(WorkJobs, RetriesBackOffAndTheLastOneIsDead) {
   EXPECT_EQ(figures().retried_total(), 3U);
 }
 
+TEST_F(WorkJobs, OnlyADoneJobCountsAsProgress) {
+  begin();
+  publish(2);
+  run(20s);
+  TestWorker& one = worker();
+  EXPECT_EQ(take(one), "0-1");
+  EXPECT_EQ(settle(one, 0, JobOutcome::retry), "ok");
+  run(10s);
+  const auto progress = [this] {
+    const pb::LedQueue led = figures();
+    return fmt::format("{} {} {}", led.idle_ms() / 1000, led.failures_in_a_row(), led.failing_ms() / 1000);
+  };
+  EXPECT_EQ(progress(), "30 1 10");
+  EXPECT_EQ(settle(one, 1), "ok");
+  EXPECT_EQ(progress(), "0 0 0");
+}
+
 TEST_F(WorkJobs, SlowAndWaitingJobsHoldUpNoOther) {
   begin({.running = 10, .backoff = {1h}});
   publish(100);
