@@ -53,7 +53,7 @@ class OneNode(ConsoleSetUp, CliTest):
         self.assertEqual(self.api.read("job", queue="q", id="mail/0/0")["state"], "finished")
         self.assertEqual((self.problems(), queue_metrics(self.node)), ({}, {"outcomes_total dead": 2, "outcomes_total done": 1, "outcomes_total purged": 1}))
 
-    def test_a_trim_names_the_queue_and_only_a_loss_with_keep_is_a_warning(self):
+    def test_a_trim_names_the_queue_and_each_loss_is_a_warning(self):
         self.api.post("queue/purge", name="q", dead=True)
         self.api.post("queue/pause", name="q")
         self.send_lines("mail", *"cde")
@@ -62,6 +62,21 @@ class OneNode(ConsoleSetUp, CliTest):
         self.assertEqual((self.run_cli("status").status, queue_metrics(self.node)["outcomes_total lost"]), (WARNINGS, 3))
         self.ok("queue", "set", "q", "keep=false")
         self.assertEqual(self.problems(), {"queue_lost": "warning"})
+
+    def test_a_topic_that_is_created_again_is_a_warning_until_the_advice_is_followed(self):
+        self.topic("other", "--partitions", "1")
+        self.ok("queue", "set", "q", "--topic", "other")
+        for flag, ready in (("--topic", 1), ("--remove-topic", 0)):
+            self.ok("topic", "delete", "mail", "--yes")
+            self.assertEqual(self.problems(), {})
+            self.topic("mail", "--partitions", "1")
+            self.send_lines("mail", "c")
+            wait_until(lambda: self.problems() == {"queue_topic_recreated": "warning"}, "the status names the queue")
+            (cause,) = self.ok("queue", "describe", "q", "-o", "json").json()["causes"]
+            self.assertIn(f"`sluice queue set q {flag} mail`", cause["advice"])
+            self.ok("queue", "set", "q", flag, "mail", "--yes")
+            wait_until(lambda: self.problems() == {}, "the warning ends")
+            self.assertEqual(self.ok("queue", "describe", "q", "-o", "json").json()["ready"], ready)
 
     def test_a_key_a_transaction_and_retention_are_explained(self):
         def causes():

@@ -74,7 +74,16 @@ struct QueueCauseList {
                        jobs.disk_full,
                        has_stopped_reading() ? "They fill a limit, so ready and due jobs wait too." : "Workers go on."),
            "Make room on the disk; `sluice status` says how. The queue then goes on by itself."});
-    if (jobs.partitions == 0)
+    if (!jobs.recreated.empty())
+      add({"topic_recreated",
+           true,
+           fmt::format("Its topic {} was deleted and created again, and the queue does not read the new one.",
+                       jobs.recreated),
+           fmt::format("{} adds it, and {} ends this warning without it.", command("set", "--topic " + jobs.recreated),
+                       command("set", "--remove-topic " + jobs.recreated)),
+           {},
+           true});
+    else if (jobs.partitions == 0)
       add({"no_topics", false, "The queue has no topic that you may see.",
            command("set", "--topic TOPIC") + " adds one."});
     if (queue.rules.paused)

@@ -120,6 +120,7 @@ void JobSums::add(const JobSums& other) {
 QueueFigures QueueFigures::of(const DescribedQueue& described) {
   const QueueDefinition& definition = described.definition;
   QueueFigures queue{definition.name, definition.id, definition.rules, {}, described.workers.size()};
+  queue.recreated = described.recreated;
   std::map<std::uint64_t, const pb::LedWorker*> runners;
   for (const pb::LedWorker& worker : described.workers) runners[worker.id()] = &worker;
   for (const DescribedQueue::Part& part : described.partitions) {
@@ -141,6 +142,8 @@ JobSums QueueFigures::seen_by(const Access& rights) const {
   JobSums all;
   for (const Topic& topic : topics)
     if (may_see_topic(rights, topic.name)) all.add(topic.jobs);
+  for (const std::string& topic : recreated)
+    if (may_see_topic(rights, topic)) all.recreated = topic;
   return all;
 }
 

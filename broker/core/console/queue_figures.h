@@ -53,6 +53,7 @@ struct JobSums {
   std::string at_open_limit = {}, at_memory_limit = {}, at_blocked_limit = {}, at_running_limit = {};
   std::string at_spool_limit = {}, at_run_limit = {};
   std::string unreadable = {}, read_error = {};
+  std::string recreated = {};  ///< one of QueueFigures::recreated
 
   /// `runner` is the worker of the job that has run longest, if it is known. The caller counts `partitions`.
   static JobSums of_partition(std::string_view topic, const pb::LedQueue& led, const pb::LedWorker* runner);
@@ -76,6 +77,7 @@ struct QueueFigures {
   /// All nodes report a queue of which no partition has answered.
   bool is_reported_here = false;
   std::optional<std::pair<std::ptrdiff_t, std::int32_t>> first_answered = {};  ///< a place in `topics`, and a partition
+  std::vector<std::string> recreated = {};                                     ///< see recreated_topics()
 
   static QueueFigures of(const DescribedQueue& described);
   const JobSums* in_topic(std::string_view topic) const;

@@ -37,6 +37,7 @@ struct DescribedQueue {
   std::vector<TopicSettingText> settings = {};  ///< in Sluice's spelling
   std::vector<Part> partitions = {};            ///< by topic and index
   std::vector<pb::LedWorker> workers = {};      ///< each once, with the jobs of all partitions
+  std::vector<std::string> recreated = {};      ///< see recreated_topics()
 };
 
 }  // namespace sluice::broker

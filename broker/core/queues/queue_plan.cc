@@ -80,6 +80,7 @@ class QueuePlanner {
       return fail(Errc::invalid_argument, fmt::format("one change of a queue may name {} topics", kMostTiesAWrite));
     for (const std::string& topic : order_.detach()) {
       const auto tie = ties_.find(topic);
+      if (tie == ties_.end() && std::erase(plan_.queue.deleted_topics, topic) != 0) continue;
       if (tie == ties_.end()) return fail(Errc::unknown_topic, lacks_topic(topic));
       plan_.ties[topic] = {tie->second.topic, QueueTie::Phase::detaching};
     }
@@ -156,6 +157,7 @@ class QueuePlanner {
     if (auto room = check_queue_partitions(have + with_it, room_.most); !room) return room;
     plan_.partitions = with_it;
     plan_.ties[name] = {(*topic)->id, QueueTie::Phase::attaching, joins_from_start(**topic)};
+    std::erase(plan_.queue.deleted_topics, name);
     plan_.queue.awaits_topic = false;
     return {};
   }
@@ -166,7 +168,8 @@ class QueuePlanner {
   }
 
   Result<void> check_names() {
-    plan_.writes = plan_.creates || !plan_.ties.empty() || plan_.queue.given != before_.given;
+    plan_.writes = plan_.creates || !plan_.ties.empty() || plan_.queue.given != before_.given ||
+                   plan_.queue.deleted_topics != before_.deleted_topics;
     if (!plan_.writes || before_.revision != 0 || view_.queues().rows().size() + room_.planned_names < room_.most)
       return {};
     return fail(

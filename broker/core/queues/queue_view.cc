@@ -73,6 +73,14 @@ std::vector<const TopicInfo*> attached_topics(const ClusterView& view, std::stri
   return topics;
 }
 
+std::vector<std::string> recreated_topics(const ClusterView& view, const QueueDefinition& queue) {
+  std::vector<std::string> names;
+  for (const std::string& name : queue.deleted_topics)
+    if (const TopicInfo* const topic = view.find(name); topic != nullptr && topic->phase == TopicPhase::live)
+      names.push_back(name);
+  return names;
+}
+
 std::size_t queue_partition_count(const ClusterView& view) {
   std::size_t have = 0;
   for (const auto& [name, queues] : view.queues().by_topic())

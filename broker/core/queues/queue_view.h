@@ -40,6 +40,7 @@ struct QueueDefinition {
   bool awaits_topic = false;               ///< a worker has made it, and it has had no topic yet
   GivenQueueSettings given = {};
   std::uint64_t after_topics = 0;  ///< the highest revision of the topics' rows when the queue was created
+  std::vector<std::string> deleted_topics = {};  ///< the latest topics that it has lost by their deletion
   // The rest is not encoded.
   QueueStart from = {};
   QueueRules rules = {};
@@ -89,6 +90,8 @@ class QueueView {
 const TopicInfo* attached_topic(const ClusterView& view, std::string_view queue, std::string_view topic);
 /// All such topics, by name.
 std::vector<const TopicInfo*> attached_topics(const ClusterView& view, std::string_view queue);
+/// The queue's deleted topics whose names exist again. The queue does not read these successors.
+std::vector<std::string> recreated_topics(const ClusterView& view, const QueueDefinition& queue);
 /// Queues times their partitions.
 std::size_t queue_partition_count(const ClusterView& view);
 /// Checks such a count against its limit. Errors: limit_reached.

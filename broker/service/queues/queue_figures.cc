@@ -125,6 +125,8 @@ void describe_queue_figures(ServiceContext& context, const QueueRights& rights, 
       queue,
       {},
       describe_queue_settings(context.view.queues(), queue.name, WorkerKind::native, context.options.queues.lease)};
+  for (std::string& name : recreated_topics(context.view, queue))
+    if (rights.may_describe(name)) described.recreated.push_back(std::move(name));
   std::vector<std::pair<RaftGroupId, bool>> places;  // of each partition: its group, and whether the caller may peek
   for (const TopicInfo* const topic : topics)
     for (PartitionIndex index(0); const PartitionPlacement& placed : topic->partitions) {

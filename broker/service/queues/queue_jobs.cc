@@ -15,6 +15,12 @@ namespace sluice::broker {
 namespace {
 constexpr std::size_t kMostQueueOrders = 10'000;
 constexpr Nanos kResumeQueueAfter = std::chrono::seconds(1);
+constexpr std::size_t kMostDeletedTopics = 100;
+
+void remember_deleted_topic(QueueDefinition& queue, const std::string& topic) {
+  if (queue.deleted_topics.size() >= kMostDeletedTopics) queue.deleted_topics.erase(queue.deleted_topics.begin());
+  queue.deleted_topics.push_back(topic);
+}
 }  // namespace
 
 // ---- The line of a queue ----
@@ -170,9 +176,11 @@ void QueueJobs::settle(Job& job) {
   const auto round = std::make_shared<Round>(Round{queue});
   QueueView::Ties due;
   for (auto [topic, tie] : context_.view.queues().ties_of(queue.name)) {
-    if (queue.phase == QueuePhase::deleting || tied_topic(context_.view, tie) == nullptr) tie.phase = Phase::detaching;
+    const bool is_deleted = tie.phase != Phase::detaching && tied_topic(context_.view, tie) == nullptr;
+    if (queue.phase == QueuePhase::deleting || is_deleted) tie.phase = Phase::detaching;
     if (tie.phase == Phase::attached || due.size() == kMostTiesAWrite) continue;
     due.emplace(topic, tie);
+    if (is_deleted) remember_deleted_topic(round->queue, topic);
     round->ties.push_back({tie_row_key({queue.name, topic}), std::nullopt, {}});
     if (tie.phase == Phase::attaching) round->ties.back().value = encode_tie_row({tie.topic, Phase::attached});
   }

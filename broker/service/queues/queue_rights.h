@@ -22,6 +22,7 @@ class QueueRights {
     return allows({Resource::topic, Operation::write}, topic) ||
            allows({Resource::topic, Operation::alter_configs}, topic);
   }
+  bool may_describe(std::string_view topic) const { return allows({Resource::topic, Operation::describe}, topic); }
   bool may_list(std::string_view queue) const {
     return allows({Resource::cluster, Operation::describe}, kClusterName) ||
            allows({Resource::group, Operation::describe}, queue);

@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "broker/core/groups/share_group.h"
@@ -182,9 +183,13 @@ void QueueService::edit(const CallerPtr& caller, QueueEdit edit, Done<EditedQueu
   for (const std::string& topic : edit.detach) order.add_detach(topic);
   order.set_replace(edit.replace);
   order.set_validate_only(edit.validate_only);
+  const QueueDefinition* const queue = context_.view.queues().find(edit.queue);
+  const bool drops_jobs = std::ranges::any_of(edit.detach, [queue](const std::string& topic) {
+    return queue == nullptr || std::ranges::count(queue->deleted_topics, topic) == 0;
+  });
   // A worker would attach its topic again at once, and the jobs that are done would run again.
-  edit.only_if_idle || !edit.detach.empty() ? send_if_idle(caller, std::move(order), std::move(done))
-                                            : send(caller, std::move(order), std::move(done));
+  edit.only_if_idle || drops_jobs ? send_if_idle(caller, std::move(order), std::move(done))
+                                  : send(caller, std::move(order), std::move(done));
 }
 
 void QueueService::remove(const CallerPtr& caller, std::string queue, bool only_if_idle, Done<void> done) {

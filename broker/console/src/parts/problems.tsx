@@ -29,6 +29,7 @@ const TITLES: Record<string, string> = {
   queue_paused: "queues are paused while jobs wait",
   queue_retention: "queues delay retention",
   queue_stuck: "queues are stuck",
+  queue_topic_recreated: "queues do not read a topic that was created again",
   service_without_instances: "services have no instance that is up",
   policy_without_instances: "services have no instance that fits their policy",
   instances_outside_mesh: "services have instances outside the mesh",
