@@ -3,7 +3,9 @@
 #pragma once
 
 #include <cstdint>
+#include <string_view>
 
+#include "protocol/base/clock.h"
 #include "protocol/base/histogram.h"
 
 namespace sluice::broker {
@@ -17,12 +19,19 @@ struct TransactionStats {
   std::uint64_t oldest_ms = 0;  ///< the age of the oldest open one
 };
 
+/// A limit at which a coordinator has refused a client. Kafka's clients retry silently, so the status has to say it.
+struct ReachedLimit {
+  std::string_view refused = {}, advice = {};  ///< literals; empty: no limit was reached
+  SteadyTime at{0};
+};
+
 struct ServiceStats {
   Histogram produce_ns;  ///< from the request to its answer, by the loop's clock
   Histogram fetch_ns;    ///< time to read, once for each round of a fetch; the wait for records does not count
   std::uint64_t fetched_bytes = 0;
   std::uint64_t split_fallbacks = 0;  ///< requests whose part of a split had no server
   TransactionStats transactions;
+  ReachedLimit reached_limit;  ///< the latest one
 };
 
 }  // namespace sluice::broker

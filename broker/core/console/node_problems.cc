@@ -277,6 +277,11 @@ struct Finder {
           fmt::format("{} of {} idempotent producers are remembered, and new ones wait", node.producers.used,
                       node.producers.limit),
           "close producers that are done, or raise log.max_producers");
+    const auto refusal = std::ranges::min_element(node.refusals, {}, &NodeFacts::Refusal::ago);
+    if (refusal != node.refusals.end() && refusal->ago < std::chrono::minutes(5))
+      add(Severity::warning, "limit_reached",
+          fmt::format("a limit is reached, so {} were refused within the last 5 minutes", refusal->what),
+          std::string(refusal->advice));
   }
 
   void tls() {

@@ -5,6 +5,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "broker/core/cluster/cluster_health.h"
@@ -31,6 +32,11 @@ struct NodeFacts {
     std::uint64_t failing_compactions = 0;
     std::string compaction_failure = {};
     std::uint64_t damaged_segments = 0, lost_segments = 0;
+  };
+  /// A coordinator has refused a client at a limit.
+  struct Refusal {
+    std::string_view what, advice;
+    Nanos ago{0};
   };
   struct Tls {
     std::string cert_file, key_file;  ///< empty: the node makes its own certificate
@@ -63,6 +69,7 @@ struct NodeFacts {
   Use partitions, connections, producers;
   bool telemetry_is_used_up = false;
   std::optional<Nanos> log_dropped_ago;  ///< time since the log last lost a line
+  std::vector<Refusal> refusals;         ///< the latest one of each shard
   Tls tls;
   Services services;
   std::vector<IssuerState> issuers;

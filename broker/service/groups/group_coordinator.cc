@@ -37,7 +37,13 @@ std::size_t GroupsOfShard::offset_bytes() const {
 /// Positions may take half of this, so they never keep members out.
 Result<void> GroupsOfShard::check_memory_for_members() const {
   if (offset_bytes() < 2 * options.most_offset_bytes / context.shard_count) return {};
+  note_limit("new members of consumer groups");
   return fail(Errc::group_full, "the node has no memory for more groups: delete groups that nobody needs");
+}
+
+void GroupsOfShard::note_limit(std::string_view refused) const {
+  context.stats.reached_limit = {refused, "stop and delete the groups that nobody needs; `sluice group list` shows all",
+                                 context.clock.steady()};
 }
 
 bool GroupCoordinator::Group::reads(std::string_view topic) const {
@@ -161,9 +167,11 @@ std::unique_ptr<ConsumerGroup> GroupCoordinator::load_consumer_group(std::string
 }
 
 Result<GroupCoordinator::Group*> GroupCoordinator::add(const std::string& group) {
-  if (shard_.groups >= shard_.options.most_groups / shard_.context.shard_count)
+  if (shard_.groups >= shard_.options.most_groups / shard_.context.shard_count) {
+    shard_.note_limit("new consumer groups");
     return fail(Errc::group_full,
                 fmt::format("the node has {} groups with members, and may have no more", shard_.options.most_groups));
+  }
   if (auto room = shard_.check_memory_for_members(); !room) return fail(room.error());
   ++shard_.groups;
   return &groups_[group];

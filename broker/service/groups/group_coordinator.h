@@ -44,6 +44,8 @@ struct GroupsOfShard {
   std::size_t offset_bytes() const;
   /// Errors: group_full.
   Result<void> check_memory_for_members() const;
+  /// Tells the status. `refused` must be a literal.
+  void note_limit(std::string_view refused) const;
 };
 
 class GroupCoordinator final : private GroupHost {

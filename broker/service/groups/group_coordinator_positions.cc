@@ -137,10 +137,12 @@ Result<std::optional<CoordinatorRow>> GroupCoordinator::row_of(const CommitReque
   }
   const std::size_t shards = shard_.context.shard_count;
   if (!old && (shard_.offsets() >= options.most_offsets / shards ||
-               shard_.offset_bytes() >= options.most_offset_bytes / shards))
+               shard_.offset_bytes() >= options.most_offset_bytes / shards)) {
+    shard_.note_limit("new positions of consumer groups");
     return fail(Errc::limit_reached, fmt::format("the node keeps {} positions of groups, and takes no more: delete "
                                                  "groups that nobody needs",
                                                  shard_.offsets() * shards));
+  }
   return CoordinatorRow{std::move(key), encode_offset(next), offset_headers(next)};
 }
 

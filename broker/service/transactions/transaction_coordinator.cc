@@ -114,10 +114,13 @@ void TransactionCoordinator::init_counted(const std::string& id, bool has_room, 
                                           TransactionalId::Identified done) {
   TransactionalId* found = find(id);
   if (found == nullptr) {
-    if (!has_room && !remove_longest_idle(options_.evictable_after))
+    if (!has_room && !remove_longest_idle(options_.evictable_after)) {
+      context_.stats.reached_limit = {"new transactional ids", "use fewer ids, or raise transactions.max_ids",
+                                      context_.clock.steady()};
       return done(fail(Errc::limit_reached, fmt::format("there is no room for the transactional id '{}': use fewer "
                                                         "ids, or raise transactions.max_ids, which is {}",
                                                         id, options_.most_ids)));
+    }
     found = &activate(id, {});
   }
   found->init(std::move(request), std::move(done));
