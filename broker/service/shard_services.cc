@@ -40,7 +40,6 @@ ShardServices::ShardServices(ServiceOptions options, ShardId id, unsigned shard_
       queue_groups_(context_, subscriptions_),
       requests_(context_),
       offsets_(context_),
-      delete_records_(context_),
       log_directory_(context_),
       partition_info_(context_),
       topic_jobs_(context_, tables_),
@@ -53,6 +52,7 @@ ShardServices::ShardServices(ServiceOptions options, ShardId id, unsigned shard_
       balance_(std::make_unique<BalanceService>(context_, tables_)) {
   context_.offer(*this);
   add_jobs_handler(context_);
+  add_part_handler(context_, trim_partitions);
   // The topics that a client sees depend on its rights.
   rules_watch_ = access_.watch([this] {
     layout_moved();

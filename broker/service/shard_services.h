@@ -19,9 +19,9 @@
 #include "broker/service/cluster/question_handlers.h"
 #include "broker/service/cluster/table_client.h"
 #include "broker/service/groups/group_service.h"
+#include "broker/service/jobs/trim.h"
 #include "broker/service/locks/lock_service.h"
 #include "broker/service/nodes/node_admin.h"
-#include "broker/service/records/delete_records_service.h"
 #include "broker/service/records/fetch_service.h"
 #include "broker/service/records/log_directory_service.h"
 #include "broker/service/records/offset_service.h"
@@ -179,14 +179,13 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   QueueGroups queue_groups_;
   RequestService requests_;
   OffsetService offsets_;
-  DeleteRecordsService delete_records_;
   LogDirectoryService log_directory_;
   PartitionInfoService partition_info_;
   TopicJobs topic_jobs_;
   TopicService topics_;
   TopicChangeService topic_changes_;
   DefaultsService defaults_{context_, tables_, topic_jobs_};
-  TopicAdmin topic_admin_{topics_, topic_changes_, defaults_, delete_records_};
+  TopicAdmin topic_admin_{context_, topics_, topic_changes_, defaults_, trim_partitions};
   NodeAdmin node_admin_{context_, tables_};
   ProducerIdService producer_ids_;
   GroupService groups_;

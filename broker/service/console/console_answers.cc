@@ -7,6 +7,7 @@
 
 #include "broker/core/groups/consumer_protocol.h"
 #include "broker/core/stored_values.h"
+#include "broker/group/queue_machine.h"
 #include "broker/service/cluster/leaders.h"
 #include "broker/service/console/queue_survey.h"
 #include "broker/service/gather.h"
@@ -122,6 +123,10 @@ pb::ConsoleAnswer damaged_topics_answer(const Replica* replica) {
   TopicId topic;
   for (const PartitionId& id : replica->damaged_partitions())
     if (std::exchange(topic, id.topic) != id.topic) answer.add_damaged_topics(store_topic_id(topic));
+  if (replica->damaged_partitions().empty()) return answer;
+  for (const auto& [index, queue] : replica->queues().all())
+    if (queue->spool && replica->damaged_partitions().contains(*queue->spool))
+      answer.add_damaged_topics(store_topic_id(queue->partition.topic));
   return answer;
 }
 

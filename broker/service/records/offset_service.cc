@@ -13,7 +13,6 @@ constexpr Millis kEpochEndLimit{10'000};  // the request has no time-out
 
 OffsetService::OffsetService(ServiceContext& context) : context_(context) {
   context.offer(*this);
-  add_part_handler(context);
   add_figures_handler(context);
 }
 

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "broker/core/stored_values.h"
-#include "broker/service/records/delete_records_service.h"
 #include "broker/service/records/offset_service.h"
 
 namespace sluice::broker {
@@ -42,7 +41,7 @@ void answer_read(ServiceContext& context, const TopicRef& topic, const pb::Quest
                });
 }
 
-void answer_part_question(ServiceContext& context, const pb::Question& question,
+void answer_part_question(ServiceContext& context, TrimPartitions trim, const pb::Question& question,
                           UniqueFunction<void(pb::Answer)> done) {
   const pb::Question::Part& part = question.has_offset() ? question.offset()
                                    : question.has_read() ? question.read()
@@ -68,19 +67,19 @@ void answer_part_question(ServiceContext& context, const pb::Question& question,
           answer.set_leader_epoch(results.front().leader_epoch.value);
           done(std::move(answer));
         });
-  DeleteRecordsService(context).remove(
-      {{topic, index, part.has_value() ? std::optional(Offset(part.value())) : std::nullopt,
-        static_cast<DamageRequest>(part.damaged())}},
-      kPartLimit, [answer, done = std::move(done)](const std::vector<DeleteRecordsResult>& results) mutable {
-        if (results.front().error) set_error(answer, *results.front().error);
-        answer.set_offset(results.front().log_start_offset.value);
-        answer.set_damage_state(static_cast<std::uint32_t>(results.front().damage.state));
-        for (const LostOffsets lost : results.front().damage.lost) {
-          answer.add_lost_offsets(lost.from.value);
-          answer.add_lost_offsets(lost.to.value);
-        }
-        done(std::move(answer));
-      });
+  trim(context,
+       {{topic, index, part.has_value() ? std::optional(Offset(part.value())) : std::nullopt,
+         static_cast<DamageRequest>(part.damaged())}},
+       kPartLimit, [answer, done = std::move(done)](const std::vector<DeleteRecordsResult>& results) mutable {
+         if (results.front().error) set_error(answer, *results.front().error);
+         answer.set_offset(results.front().log_start_offset.value);
+         answer.set_damage_state(static_cast<std::uint32_t>(results.front().damage.state));
+         for (const LostOffsets lost : results.front().damage.lost) {
+           answer.add_lost_offsets(lost.from.value);
+           answer.add_lost_offsets(lost.to.value);
+         }
+         done(std::move(answer));
+       });
 }
 
 std::optional<RaftGroupId> group_of_part(const pb::Question& question) {
@@ -133,10 +132,10 @@ void forward_part(ServiceContext& context, const PartitionRoute& to, const Batch
   });
 }
 
-void add_part_handler(ServiceContext& context) {
+void add_part_handler(ServiceContext& context, TrimPartitions trim) {
   context.service<QuestionHandlers>().add_for_leader(
-      group_of_part, [&context](const pb::Question& question, QuestionHandlers::Reply done) {
-        answer_part_question(context, question, std::move(done));
+      group_of_part, [&context, trim](const pb::Question& question, QuestionHandlers::Reply done) {
+        answer_part_question(context, trim, question, std::move(done));
       });
 }
 

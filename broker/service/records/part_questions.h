@@ -15,7 +15,11 @@ void forward_part(ServiceContext& context, const PartitionRoute& to, const Delet
 void forward_part(ServiceContext& context, const PartitionRoute& to, const BatchRead& part,
                   UniqueFunction<void(BatchesRead)> done);
 
-/// Makes this shard answer the questions that other nodes forward. OffsetService calls it.
-void add_part_handler(ServiceContext& context);
+/// A trim needs the queues, which lie above this folder. So ShardServices passes it down (jobs/trim.h).
+using TrimPartitions = void (*)(ServiceContext&, std::vector<DeleteRecordsPart>, Millis limit,
+                                UniqueFunction<void(std::vector<DeleteRecordsResult>)> done);
+
+/// Makes this shard answer the questions that other nodes forward.
+void add_part_handler(ServiceContext& context, TrimPartitions trim);
 
 }  // namespace sluice::broker

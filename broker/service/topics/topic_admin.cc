@@ -1,6 +1,5 @@
 #include "broker/service/topics/topic_admin.h"
 
-#include "broker/service/records/delete_records_service.h"
 #include "broker/service/tables/row_checks.h"
 #include "broker/service/topics/defaults_service.h"
 #include "broker/service/topics/topic_change_service.h"
@@ -48,7 +47,7 @@ void TopicAdmin::alter_defaults(const CallerPtr& caller, AlterDefaultsRequest re
 
 void TopicAdmin::delete_records(const CallerPtr&, std::vector<DeleteRecordsPart> parts, Millis limit,
                                 UniqueFunction<void(std::vector<DeleteRecordsResult>)> done) {
-  delete_records_.remove(std::move(parts), limit, std::move(done));
+  trim_(context_, std::move(parts), limit, std::move(done));
 }
 
 }  // namespace sluice::broker

@@ -3,19 +3,19 @@
 #pragma once
 
 #include "broker/api/topic_api.h"
+#include "broker/service/records/part_questions.h"
 
 namespace sluice::broker {
 
 class DefaultsService;
-class DeleteRecordsService;
 class TopicChangeService;
 class TopicService;
 
 class TopicAdmin final : public TopicApi {
  public:
-  TopicAdmin(TopicService& topics, TopicChangeService& topic_changes, DefaultsService& defaults,
-             DeleteRecordsService& delete_records)
-      : topics_(topics), topic_changes_(topic_changes), defaults_(defaults), delete_records_(delete_records) {}
+  TopicAdmin(ServiceContext& context, TopicService& topics, TopicChangeService& topic_changes,
+             DefaultsService& defaults, TrimPartitions trim)
+      : context_(context), topics_(topics), topic_changes_(topic_changes), defaults_(defaults), trim_(trim) {}
 
   void create_topics(const CallerPtr& caller, std::vector<CreateTopicRequest> topics, Millis limit,
                      UniqueFunction<void(std::vector<CreateTopicResult>)> done) override;
@@ -31,10 +31,11 @@ class TopicAdmin final : public TopicApi {
                       UniqueFunction<void(std::vector<DeleteRecordsResult>)> done) override;
 
  private:
+  ServiceContext& context_;
   TopicService& topics_;
   TopicChangeService& topic_changes_;
   DefaultsService& defaults_;
-  DeleteRecordsService& delete_records_;
+  const TrimPartitions trim_;
 };
 
 }  // namespace sluice::broker

@@ -97,6 +97,15 @@ void QueueLeaders::step() {
 
 // ---- Look-ups ----
 
+std::vector<QueueLeader*> QueueLeaders::in(const PartitionId& partition) {
+  follow_changes();
+  std::vector<QueueLeader*> found;
+  for (auto at = leaders_.lower_bound({partition, QueueId()}); at != leaders_.end() && at->first.first == partition;
+       ++at)
+    if (at->second->replica() != nullptr) found.push_back(at->second);
+  return found;
+}
+
 Result<QueueLeader*> QueueLeaders::find(RaftGroupId group, const PartitionId& partition, QueueId queue) {
   follow_changes();
   if (const auto local = local_partition(*context_.shard, group, partition); !local) return fail(local.error());

@@ -31,6 +31,9 @@ class QueueLeaders {
     if (desk.is_unused()) desks_.erase(queue);
   }
 
+  /// The leaders in a partition, also in one that damage has stopped. The pointers are valid for this step.
+  std::vector<QueueLeader*> in(const PartitionId& partition);
+
   // See WorkService.
   Result<QueueLeader*> find(RaftGroupId group, const PartitionId& partition, QueueId queue);
   Result<void> add_figures(RaftGroupId group, std::optional<QueueId> queue, pb::LedQueues& into);

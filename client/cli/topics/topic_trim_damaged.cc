@@ -6,6 +6,7 @@
 
 #include "client/cli/base/output.h"
 #include "client/cli/base/ranges.h"
+#include "client/cli/queues/topic_queues.h"
 #include "client/cli/topics/topic_trim.h"
 
 namespace sluice::cli {
@@ -56,6 +57,7 @@ int DamageTrim::choose_partitions() {
 /// A stopped partition does not tell its offsets, so the records can't be counted.
 int DamageTrim::delete_before(std::int64_t offset) {
   const std::int32_t partition = partitions_.front();
+  warn_of_unfinished_jobs(session_, admin_, given_.name, "those of the deleted records can be lost");
   if (!session_.may_destroy(given_.yes, fmt::format("Delete all records of '{}' partition {} before offset {}?",
                                                     given_.name, partition, offset)))
     return kFailed;
@@ -105,8 +107,10 @@ int DamageTrim::report(const Losses& losses) const {
   if (!rows.empty())
     return session_.print(table({{"PARTITION", true}, {"FIRST", true}, {"LAST", true}, {"LOST OFFSETS", true}},
                                 std::move(rows), session_.terminal.colour_out));
-  session_.note(fmt::format("the broker knows of no lost records in '{}'{}", given_.name,
-                            given_.dry_run && !losses.empty() ? "; a trim would only rewrite the damaged files" : ""));
+  session_.note(fmt::format(
+      "the broker knows of no lost records in '{}'{}", given_.name,
+      losses.empty() ? ""
+                     : "; a trim rewrites the damaged files, and gives up the damaged jobs in the spools of queues"));
   return kDone;
 }
 
@@ -118,9 +122,11 @@ int DamageTrim::run(std::optional<std::int64_t> before) {
   for (int round = 0; round < kMostRounds; ++round) {
     Losses found;
     if (const int wrong = find_losses(found); wrong != kDone) return wrong;
+    if (round == 0 && !found.empty())
+      warn_of_unfinished_jobs(session_, admin_, given_.name, "the damaged ones count as lost");
     if (given_.dry_run || found.empty()) return report(given_.dry_run ? found : trimmed);
-    if (!session_.may_destroy(given_.yes, fmt::format("Give up {} of '{}' for good?",
-                                                      count_of(offsets_in(found), "lost offset"), given_.name)))
+    const std::string what = offsets_in(found) == 0 ? "the damaged data" : count_of(offsets_in(found), "lost offset");
+    if (!session_.may_destroy(given_.yes, fmt::format("Give up {} of '{}' for good?", what, given_.name)))
       return kFailed;
     for (const auto& [partition, ranges] : found) {
       const auto damage = admin_.trim_damaged({given_.name, partition}, false, session_.timeout()).get();

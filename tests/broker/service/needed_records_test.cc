@@ -1,4 +1,5 @@
 // Compaction, trims and damage meet the records that a queue still needs.
+#include "broker/service/jobs/trimmed_jobs.h"
 #include "tests/broker/service/spool_machine.h"
 
 namespace sluice::broker {
@@ -12,6 +13,13 @@ struct NeededRecords : testing::Test, SpoolMachine {
     compacted.cleanup = CleanupPolicy::compacts;
     compacted.compaction.max_lag_ms = 10'000;
     begin(rules, 1, compacted);
+  }
+  ServiceContext& leader_context() { return *context().peers[kGroup.value % 2]; }
+  void trim(std::int64_t before) {
+    answer_to<bool>([&](auto done) {
+      save_jobs_from_trim(leader_context(), partition(), Offset(before), [done]() mutable { done(true); });
+    });
+    submit(AdvanceStartCommand{partition(), Offset(before)});
   }
   /// Only the offsets 1, 3 and 5 have the latest records of their keys.
   void publish_replaced() {
@@ -69,6 +77,37 @@ TEST_F(NeededRecords, WaitingAndDeadJobsMoveOutOfCompactionsWay) {
   EXPECT_EQ(jobs(), "4 waiting, 1 dead");
   skip(1h);
   EXPECT_EQ(work_for(2s), offsets(1, 5));
+}
+
+TEST_F(NeededRecords, ATrimSavesAFewWaitingAndDeadJobs) {
+  begin();
+  publish_dead(1);
+  publish_delayed(1, 1h);
+  trim(2);
+  EXPECT_EQ(jobs(), "1 waiting, 1 dead");
+  skip(1h);
+  EXPECT_EQ(work_for(2s), offsets(1, 2));
+}
+
+TEST_F(NeededRecords, ATrimGoesOnIfTheSpoolTakesNoJob) {
+  TopicSettings tiny;
+  tiny.retention_bytes = 0;
+  begin({}, 1, tiny);
+  publish_dead(1);
+  trim(1);
+  EXPECT_EQ(jobs(), "1 lost");
+}
+
+TEST_F(NeededRecords, DamageInTheSpoolCostsOnlyItsOwnJobs) {
+  begin();
+  publish_delayed(100, 1h);
+  const std::vector<LostOffsets> lost{{Offset(3), Offset(6)}, {Offset(20), Offset(70)}};
+  EXPECT_TRUE(answer_to<Result<void>>(
+      [&](auto done) { give_up_damaged_jobs(leader_context(), partition(), *applied().spool, lost, done); }));
+  restart();
+  EXPECT_EQ(jobs(), "47 waiting, 53 lost");
+  skip(1h);
+  EXPECT_EQ(work_for(2s).size(), 47U);
 }
 
 }  // namespace

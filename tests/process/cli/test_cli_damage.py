@@ -3,20 +3,20 @@ import json
 
 import clients
 from broker import wait_until
-from cli import CliTest
+from job_queue import QueueTest
 
 
-class Damage(CliTest):
+class Damage(QueueTest):
     def problems(self):
         return {one["code"]: one for one in self.run_cli("status", "--output", "json").json()["problems"]}
 
     def needs(self):
         return json.loads((self.node.data / "node.json").read_text()).get("needs", [])
 
-    def damage(self):
+    def damage(self, spared=()):
         """Changes a letter of the sound record. Returns the problem."""
         self.node.terminate()
-        [segment] = [path for path in self.node.data.glob("group-*/*/*.log") if b"a sound" in path.read_bytes()]
+        [segment] = [path for path in self.node.data.glob("group-*/*/*.log") if b"a sound" in path.read_bytes() and path.parent not in spared]
         segment.write_bytes(segment.read_bytes().replace(b"a sound", b"a round"))
         self.node.settings["disk.scrub_days"] = "0.00001"
         self.node.start()
@@ -33,6 +33,37 @@ class Damage(CliTest):
             self.assertEqual(self.run_cli("config", "rollback", "--to", str(revision)).status, 1)
         self.ok("config", "rollback", "--to", str(green["revision"]))
         self.assertEqual(self.ok("config", "get", "colour").lines(), ["green"])
+
+    def test_queues_count_the_jobs_of_a_damaged_batch_as_lost(self):
+        self.topic("mail", "--partitions", "1")
+        self.ok("queue", "create", "mailer", "--topic", "mail", "paused=true")
+        for value in "first", "a sound job", "last":
+            self.ok("produce", "mail", value)
+        self.ok("queue", "create", "unread", "--topic", "mail", "paused=true")
+        self.ok("queue", "create", "open", "--topic", "mail")
+        self.damage()
+        self.assertIn("the queue 'mailer'", self.ok("topic", "trim", "mail", "--damaged", "--yes").err)
+        for queue in "mailer", "unread", "open":
+            self.ok("queue", "resume", queue)
+            self.ok("work", "mail", "--queue", queue, "--until-empty", "--", "true")
+            told = self.ok("queue", "describe", queue, "--output", "json").json()
+            self.assertEqual((told["done"], told["lost"]), (2, 1), queue)
+
+    def test_a_trim_saves_delayed_jobs_and_damage_in_the_spool_costs_only_its_batch(self):
+        self.topic("mail", "--partitions", "1")
+        self.ok("queue", "create", "mailer", "--topic", "mail")
+        self.ok("produce", "mail", "--delay", "1d", given=b"".join(job.ljust(20_000) + b"\n" for job in (b"first", b"a sound job", b"last")))
+        self.await_counts(waiting=3)
+        self.node.restart()
+        topics = list(self.node.data.glob("group-*/*"))
+        self.ok("topic", "trim", "mail", "--before", "end", "--yes")
+        self.assertEqual(self.counts(), {"waiting": 3})
+        self.damage(spared=topics)
+        wait_until(lambda: self.problems()["partitions_stopped"]["text"].endswith("the topic 'mail'"), "the problem names the topic")
+        self.ok("topic", "trim", "mail", "--damaged", "--yes")
+        self.assertEqual(self.counts(), {"waiting": 2, "lost": 1})
+        self.ok("queue", "redrive", "mailer", "--waiting", "--yes")
+        self.assertEqual(sorted(self.drain("cat").out.split()), [b"first", b"last"])
 
     def test_the_scrubber_reports_a_flipped_bit_and_a_trim_gives_up_its_batch(self):
         self.topic("t", "--partitions", "1")

@@ -1,20 +1,46 @@
-#include "broker/service/records/delete_records_service.h"
+#include "broker/service/jobs/trim.h"
 
 #include <fmt/core.h>
 
 #include "broker/group/replica.h"
 #include "broker/service/ask_leaders.h"
 #include "broker/service/cluster/stored_formats.h"
+#include "broker/service/jobs/trimmed_jobs.h"
 #include "broker/service/records/part_questions.h"
 #include "broker/shard/shard.h"
 
 namespace sluice::broker {
 namespace {
 
-DeleteRecordsResult damage_at_leader(ServiceContext& owner, const PartitionRoute& to, DamageRequest request) {
-  auto report = owner.shard->damage_of(to.group, to.id, request);
+/// `log` is the partition or one of its spools. The places of a spool mean nothing to a client, so they are left out.
+DeleteRecordsResult damage_at_leader(ServiceContext& owner, const PartitionRoute& to, const PartitionId& log,
+                                     DamageRequest request) {
+  auto report = owner.shard->damage_of(to.group, log, request);
   if (!report) return {std::move(report.error())};
+  if (log != to.id) report->lost.clear();
   return {std::nullopt, Offset(-1), std::move(*report)};
+}
+
+/// Returns the partition itself if all is sound.
+PartitionId first_damaged_log(ServiceContext& owner, const PartitionRoute& to) {
+  for (const PartitionId& log : logs_with_jobs(owner, to.id))
+    if (damage_at_leader(owner, to, log, DamageRequest::list).damage.state != DamageState::sound) return log;
+  return to.id;
+}
+
+/// The queues count their jobs first, so that a crash hides no loss.
+void trim_damaged_log(ServiceContext& owner, const PartitionRoute& to, const PartitionId& log,
+                      UniqueFunction<void(DeleteRecordsResult)> done) {
+  const auto lost_now = [&owner, to, log] {
+    return owner.shard->damage_of(to.group, log, DamageRequest::list).value_or(DamageReport()).lost;
+  };
+  const std::vector<LostOffsets> lost = lost_now();
+  give_up_damaged_jobs(owner, to.id, log, lost,
+                       [&owner, to, log, lost, lost_now, done = std::move(done)](const Result<void>& counted) mutable {
+                         if (!counted) return done({counted.error()});
+                         if (lost_now() != lost) return done({std::nullopt, Offset(-1), {DamageState::healing}});
+                         done(damage_at_leader(owner, to, log, DamageRequest::trim));
+                       });
 }
 
 /// It also serves compacted topics and the broker's own, because it drops only records that nobody can read.
@@ -24,14 +50,14 @@ void remove_damaged(ServiceContext& owner, const PartitionRoute& to, const Delet
   if (auto allowed = check_formats(owner, kRepairFormats, Errc::unsupported, kFeature); !allowed)
     return done({std::move(allowed.error())});
   if (is_led_elsewhere(owner, to.group)) return forward_part(owner, to, part, std::move(done));
-  DeleteRecordsResult listed = damage_at_leader(owner, to, DamageRequest::list);
+  const PartitionId log = first_damaged_log(owner, to);
+  DeleteRecordsResult listed = damage_at_leader(owner, to, log, DamageRequest::list);
   if (part.damaged == DamageRequest::list || listed.damage.state != DamageState::needs_trim)
     return done(std::move(listed));
-  allow_formats(
-      owner, kRepairFormats, Errc::unsupported, kFeature,
-      [&owner, to, done = std::move(done)](const Result<void>& allowed) mutable {
-        done(allowed ? damage_at_leader(owner, to, DamageRequest::trim) : DeleteRecordsResult{allowed.error()});
-      });
+  allow_formats(owner, kRepairFormats, Errc::unsupported, kFeature,
+                [&owner, to, log, done = std::move(done)](const Result<void>& allowed) mutable {
+                  allowed ? trim_damaged_log(owner, to, log, std::move(done)) : done({allowed.error()});
+                });
 }
 
 /// A partition that damage has stopped may lose its oldest records, too. That can remove the damage.
@@ -40,6 +66,20 @@ Result<LocalPartition> partition_to_trim(Shard& shard, const PartitionRoute& to)
   Partition* const partition = replica != nullptr && replica->ready() ? replica->find(to.id) : nullptr;
   if (partition != nullptr && partition->failed) return LocalPartition{replica, partition, LeaderEpoch(-1)};
   return local_partition(shard, to.group, to.id);
+}
+
+void move_start(ServiceContext& owner, const PartitionRoute& to, Offset before,
+                UniqueFunction<void(DeleteRecordsResult)> done) {
+  const auto local = partition_to_trim(*owner.shard, to);
+  if (!local) return done({local.error()});
+  local->replica->delete_records(to.id, before, [done = std::move(done)](Result<Offset> start) mutable {
+    DeleteRecordsResult moved;
+    if (start)
+      moved.log_start_offset = *start;
+    else
+      moved.error = start.error();
+    done(std::move(moved));
+  });
 }
 
 void remove_local(ServiceContext& owner, const PartitionRoute& to, const DeleteRecordsPart& part,
@@ -69,21 +109,16 @@ void remove_local(ServiceContext& owner, const PartitionRoute& to, const DeleteR
     result.log_start_offset = state.start_offset();
     return done(std::move(result));
   }
-  local->replica->delete_records(to.id, before, [done = std::move(done)](Result<Offset> start) mutable {
-    DeleteRecordsResult moved;
-    if (start)
-      moved.log_start_offset = *start;
-    else
-      moved.error = start.error();
-    done(std::move(moved));
+  save_jobs_from_trim(owner, to.id, before, [&owner, to, before, done = std::move(done)]() mutable {
+    move_start(owner, to, before, std::move(done));
   });
 }
 
 }  // namespace
 
-void DeleteRecordsService::remove(std::vector<DeleteRecordsPart> parts, Millis limit,
-                                  UniqueFunction<void(std::vector<DeleteRecordsResult>)> done) {
-  ask_leaders<DeleteRecordsPart, DeleteRecordsResult>(context_, std::move(parts), limit, remove_local, std::move(done));
+void trim_partitions(ServiceContext& context, std::vector<DeleteRecordsPart> parts, Millis limit,
+                     UniqueFunction<void(std::vector<DeleteRecordsResult>)> done) {
+  ask_leaders<DeleteRecordsPart, DeleteRecordsResult>(context, std::move(parts), limit, remove_local, std::move(done));
 }
 
 }  // namespace sluice::broker

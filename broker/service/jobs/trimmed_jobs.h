@@ -1,0 +1,27 @@
+// Prepares the queues of a partition for a trim: it saves the jobs that can be saved, and counts those that damage has taken.
+//
+// Invariant: a queue delays a trim only while its jobs move, because a trim may have to free a full disk.
+// Owner: a call of trim_partitions(). Thread safety: the shard of the partition's leader.
+#pragma once
+
+#include <span>
+#include <vector>
+
+#include "broker/core/partition/damage_report.h"
+#include "broker/service/service_context.h"
+
+namespace sluice::broker {
+
+/// Moves the waiting and dead jobs below `before` to their spools. `done` is called once, perhaps inside this call.
+void save_jobs_from_trim(ServiceContext& context, const PartitionId& partition, Offset before,
+                         UniqueFunction<void()> done);
+
+/// The partition, and then the spools of its queues.
+std::vector<PartitionId> logs_with_jobs(ServiceContext& context, const PartitionId& partition);
+
+/// Counts the jobs at the lost offsets of `log`, which is one of logs_with_jobs(). `done` is called once, perhaps inside this
+/// call. Errors: leadership_lost.
+void give_up_damaged_jobs(ServiceContext& context, const PartitionId& partition, const PartitionId& log,
+                          std::span<const LostOffsets> lost, UniqueFunction<void(const Result<void>&)> done);
+
+}  // namespace sluice::broker
