@@ -182,6 +182,13 @@ class OneNode(Operator, CliTest):
         self.assertEqual(self.ok("group", "list").lines()[1].split()[-1], "wrong")
         self.assertEqual(self.problems(), [("group_beyond_end", "notice")])
 
+    def test_consumers_that_assign_their_partitions_are_not_missed_as_members(self):
+        consumer = clients.consumer(self.node, **{"group.id": "g"})
+        self.addCleanup(consumer.close)
+        for position in 1, 2:
+            consumer.commit(offsets=[TopicPartition("t", 0, position)], asynchronous=False)
+        self.assertEqual((self.page()["lag"], self.problems()), (198, []))
+
     def test_a_muted_group_stays_so_until_it_is_deleted(self):
         self.refused("group", "mute", "g", says=["not found"])
         for position, severity in ((194, "notice"), (0, "warning")):

@@ -107,6 +107,7 @@ struct GroupFigures {
   std::vector<std::string> subscribed = {};  ///< the topics that members ask for
   bool is_reported_here = false;             ///< this node is its coordinator
 
+  bool has_consumers() const { return !members.empty() || facts.self_assigned; }
   /// The same group without the topics that the reader may not describe.
   GroupFigures seen_by(const Access& rights) const;
   /// The sum over the partitions whose lag is known.

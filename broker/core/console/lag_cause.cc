@@ -37,6 +37,7 @@ const MemberFigures* member_at(const GroupFigures& group, const PositionFigures&
 }
 std::string reader_text(const GroupFigures& group, const PositionFigures& at, std::string_view does) {
   const MemberFigures* const member = member_at(group, at);
+  if (group.members.empty() && group.facts.self_assigned) return "The consumers assign their partitions themselves.";
   return member != nullptr ? state_text(*member, does) : "No member reads it.";
 }
 std::string turnover_text(const Turnover& turnover) {
@@ -116,12 +117,12 @@ std::optional<LagCause> cause_among_members(const GroupFigures& group, const Pos
                                             std::int64_t now_ms) {
   const std::string lag =
       fmt::format("{} lags most, by {}.", place_text(largest), phrase::count(*largest.lag(), "record"));
-  if (group.members.empty() && group.facts.turnover.failures > 0)
+  if (!group.has_consumers() && group.facts.turnover.failures > 0)
     return LagCause{"no_members",
                     fmt::format("The group has no members. The connection or the session of {} has ended. {}",
                                 phrase::count(group.facts.turnover.failures, "member"), lag),
                     "Look at the members' logs, and start them again. " + bad_record_text(largest), &largest};
-  if (group.members.empty())
+  if (!group.has_consumers())
     return LagCause{"no_members", "The group has no members. " + lag,
                     "Start its consumers. Mute a group that runs only now and then, and delete one that nobody needs.",
                     &largest};
@@ -158,7 +159,7 @@ std::optional<LagCause> cause_among_members(const GroupFigures& group, const Pos
 
 bool is_stuck(const GroupFigures& group, const PositionFigures& position, std::int64_t now_ms, Millis limit) {
   // A bad record may end each member that meets it, so the group has none for most of the time.
-  const bool is_tried = !group.members.empty() || restarts_at(group, position) >= kRestartsOfALoop;
+  const bool is_tried = group.has_consumers() || restarts_at(group, position) >= kRestartsOfALoop;
   return is_tried && records_to_read(position) > 0 && position.since_ms >= 0 && position.next_ms >= 0 &&
          std::max(position.since_ms, position.next_ms) <= now_ms - limit.count();
 }

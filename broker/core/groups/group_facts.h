@@ -55,6 +55,7 @@ struct GroupFacts {
   std::vector<std::string> missing_topics = {};  ///< members name them, but they don't exist
   Turnover turnover = {};
   std::vector<MemberEvent> history = {};  ///< the newest first
+  bool self_assigned = false;             ///< consumers that are no members have committed within the last minute
 };
 
 }  // namespace sluice::broker

@@ -63,6 +63,7 @@ void describe_group(GroupStanding standing, pb::CoordinatedGroup& into) {
   into.set_state(standing.group.state);
   const GroupFacts& facts = standing.facts;
   into.set_muted(facts.muted);
+  into.set_self_assigned(facts.self_assigned);
   for (const std::string& name : facts.missing_topics) into.add_missing_topics(name);
   into.set_joins(facts.turnover.joins);
   into.set_leaves(facts.turnover.leaves);

@@ -96,7 +96,7 @@ class BacklogCensus : public std::enable_shared_from_this<BacklogCensus> {
     if (!group_.has_all_ends()) return done_(backlog_of(group_));
     for (PositionFigures& one : group_.positions) {
       const TopicInfo* const topic = context_.view.find(one.topic);
-      const bool unmoved = (!group_.members.empty() || restarts_often(group_)) && one.since_ms >= 0 &&
+      const bool unmoved = (group_.has_consumers() || restarts_often(group_)) && one.since_ms >= 0 &&
                            WallTime(one.since_ms) + stuck_after() <= context_.clock.wall();
       if (topic != nullptr && records_to_read(one) > 0 && (unmoved || topic->settings.compacts()))
         doubtful_.push_back(&one);

@@ -59,7 +59,9 @@ GroupFigures surveyed_group(const pb::CoordinatedGroup& told) {
   for (const auto& member : told.members())
     group.members.push_back({member.id(), member.instance(), member.client(), member.host(), member.awaited(),
                              static_cast<Contact>(member.contact())});
-  group.facts = {.muted = told.muted(), .turnover = {told.joins(), told.leaves(), told.failures()}};
+  group.facts = {.muted = told.muted(),
+                 .turnover = {told.joins(), told.leaves(), told.failures()},
+                 .self_assigned = told.self_assigned()};
   for (const std::string& name : told.missing_topics()) group.facts.missing_topics.push_back(name);
   for (const std::int64_t time_ms : told.restarts_ms()) group.facts.turnover.restarts_ms.push_back(time_ms);
   for (const std::string& name : told.subscribed()) group.subscribed.push_back(name);
@@ -301,7 +303,7 @@ void Survey::add_up(const RoundPtr& round) {
     if (const auto trend = trends_.find(group.id); trend != trends_.end())
       group.growing_minutes = trend->second.growing_minutes;
     for (PositionFigures& position : group.positions)
-      if (((!group.members.empty() && position.since_ms <= unmoved_since_ms) ||
+      if (((group.has_consumers() && position.since_ms <= unmoved_since_ms) ||
            (restarts_often(group) && position.since_ms < group.facts.turnover.restarts_ms.back())) &&
           records_to_read(position) > 0)
         unmoved.emplace_back(&group, &position);

@@ -171,6 +171,7 @@ class GroupCoordinator final : private GroupHost {
   bool has_name(std::string_view group);
   bool has_offsets(std::string_view group) const;
   std::optional<Error> may_commit(const CommitRequest& request);
+  void note_self_assigned(const CommitRequest& request);
   std::optional<CommittedOffset> committed(std::string_view group, std::string_view topic,
                                            PartitionIndex partition) const;
   /// Whether a position belongs to the topic that has this name now.
@@ -193,8 +194,9 @@ class GroupCoordinator final : private GroupHost {
   RowWriter writer_;
   Groups groups_;
   MemberHistory history_;
-  std::map<std::string, Expelled, std::less<>> expelled_;  ///< by group
-  std::map<std::string, Skip> skips_;                      ///< by the keys of their positions
+  std::map<std::string, Expelled, std::less<>> expelled_;               ///< by group
+  std::map<std::string, Skip> skips_;                                   ///< by the keys of their positions
+  std::map<std::string, SteadyTime, std::less<>> self_assigned_until_;  ///< by group; see GroupFacts
   DeadlineQueue<Deadline> deadlines_;
   std::unique_ptr<ShareGroups> shares_;
   std::string expired_to_;  ///< the key that expire_some() looked at last

@@ -15,6 +15,8 @@ namespace {
 constexpr std::size_t kExpiredAtOnce = 1'000;
 /// An empty group without positions stays for this time after its last member left.
 constexpr std::int64_t kEmptyKeptMs = 600'000;
+constexpr Nanos kSelfAssignedFor = std::chrono::minutes(1);
+constexpr std::size_t kMostSelfAssigned = 1'000;
 
 }  // namespace
 
@@ -146,11 +148,24 @@ Result<std::optional<CoordinatorRow>> GroupCoordinator::row_of(const CommitReque
   return CoordinatorRow{std::move(key), encode_offset(next), offset_headers(next)};
 }
 
+/// Tools commit without a membership too, but they mostly set a first position or move one back.
+void GroupCoordinator::note_self_assigned(const CommitRequest& request) {
+  if (request.generation >= 0 || request.parts.empty()) return;
+  const CommitPart& part = request.parts.front();
+  const auto old = committed(request.group, part.topic, part.partition);
+  if (!old || !is_current(part.topic, *old) || part.offset < old->offset) return;
+  if (self_assigned_until_.size() >= kMostSelfAssigned && !self_assigned_until_.contains(request.group))
+    self_assigned_until_.erase(
+        std::ranges::min_element(self_assigned_until_, {}, [](const auto& one) { return one.second; }));
+  self_assigned_until_[request.group] = now() + kSelfAssignedFor;
+}
+
 void GroupCoordinator::commit(const CommitRequest& request, UniqueFunction<void(CommitReply)> done,
                               std::string_view client_id) {
   if (request.generation < 0 && is_expelled(request.group, client_id))
     return done({Error{Errc::unknown_member, "an operator has moved the group's position: join again"}, {}});
   if (auto refusal = may_commit(request)) return done({std::move(refusal), {}});
+  note_self_assigned(request);
   write_positions(request, std::move(done));
 }
 
