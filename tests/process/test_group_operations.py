@@ -11,6 +11,7 @@ from confluent_kafka import KafkaException, TopicPartition
 from console_api import ApiTest, ConsoleSetUp
 from native_client import NativeClient, NativeError
 from nodes import NodesTest, probe
+from transactions import COMMIT, Writer
 
 SETTINGS = {"http.listen": "127.0.0.1:0", "metrics.listen": "127.0.0.1:0", "groups.initial_delay_ms": "0"}
 
@@ -188,6 +189,14 @@ class OneNode(Operator, CliTest):
         for position in 1, 2:
             consumer.commit(offsets=[TopicPartition("t", 0, position)], asynchronous=False)
         self.assertEqual((self.page()["lag"], self.problems()), (198, []))
+
+    def test_a_transaction_that_holds_only_a_position_is_named(self):
+        self.set_position("g", "t", 1)
+        writer = Writer(self.node)
+        self.assertEqual(writer.position(5), 0)
+        self.assertEqual([one["id"] for one in self.described()["transactions"]], ["w"])
+        writer.end(COMMIT)
+        self.assertNotIn("transactions", self.described())
 
     def test_a_muted_group_stays_so_until_it_is_deleted(self):
         self.refused("group", "mute", "g", says=["not found"])

@@ -2,9 +2,12 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "protocol/base/ids.h"
 
 namespace sluice::broker {
 
@@ -50,12 +53,16 @@ struct Turnover {
   std::vector<std::int64_t> restarts_ms = {};
 };
 
+/// The producers whose open transactions hold positions of a group, with the time of one such commit.
+using PendingCommits = std::map<ProducerId, std::int64_t>;
+
 struct GroupFacts {
   bool muted = false;
   std::vector<std::string> missing_topics = {};  ///< members name them, but they don't exist
   Turnover turnover = {};
   std::vector<MemberEvent> history = {};  ///< the newest first
   bool self_assigned = false;             ///< consumers that are no members have committed within the last minute
+  PendingCommits pending = {};            ///< only with the history
 };
 
 }  // namespace sluice::broker

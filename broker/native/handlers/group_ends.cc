@@ -64,20 +64,23 @@ AwaitedTransactions set_ends(std::span<const PartitionDescription> logs, WallTim
 
 }  // namespace
 
-void reply_with_ends(NativeCallPtr call, native::pb::GroupDescription group) {
+void reply_with_ends(NativeCallPtr call, native::pb::GroupDescription group, const PendingCommits& pending) {
+  // A member can't begin in a partition while a transaction holds its position.
+  AwaitedTransactions awaited;
+  for (const auto& [producer, time_ms] : pending) awaited[producer].start_ms = time_ms;
   std::vector<DescribePartitionPart> parts;
   for (const auto& partition : group.partitions())
     parts.push_back({{partition.topic(), {}}, PartitionIndex(partition.partition())});
-  if (parts.empty()) return call->reply(native::FrameKind::group_description, group);
+  if (parts.empty()) return reply_with_transactions(std::move(call), std::move(group), std::move(awaited));
   BrokerApi& broker = call->broker();
   const CallerPtr caller = call->caller();
   const Millis timeout = call->context().settings.usual_timeout;
-  broker.describe_partitions(
-      caller, std::move(parts), timeout,
-      [call = std::move(call), group = std::move(group)](const std::vector<PartitionDescription>& logs) mutable {
-        AwaitedTransactions awaited = set_ends(logs, call->broker().access().now(), group);
-        reply_with_transactions(std::move(call), std::move(group), std::move(awaited));
-      });
+  broker.describe_partitions(caller, std::move(parts), timeout,
+                             [call = std::move(call), group = std::move(group),
+                              awaited = std::move(awaited)](const std::vector<PartitionDescription>& logs) mutable {
+                               awaited.merge(set_ends(logs, call->broker().access().now(), group));
+                               reply_with_transactions(std::move(call), std::move(group), std::move(awaited));
+                             });
 }
 
 }  // namespace sluice::broker

@@ -234,12 +234,13 @@ void fill(native::pb::GroupDescription& group, Places& places, const GroupDescri
   }
 }
 
-void add_positions(NativeCallPtr call, const std::string& name, native::pb::GroupDescription group, Places places) {
+void add_positions(NativeCallPtr call, const std::string& name, native::pb::GroupDescription group, Places places,
+                   const PendingCommits& pending) {
   GroupApi& groups = call->broker().groups();
   const CallerPtr caller = call->caller();
   groups.offsets(caller, {name, std::nullopt},
-                 [call = std::move(call), group = std::move(group),
-                  places = std::move(places)](const OffsetsReply& offsets) mutable {
+                 [call = std::move(call), group = std::move(group), places = std::move(places),
+                  pending](const OffsetsReply& offsets) mutable {
                    if (offsets.error) return call->fail(*offsets.error);
                    for (const OffsetsReply::Part& part : offsets.parts) {
                      auto& entry = place_of(group, places, part.topic, part.partition);
@@ -250,7 +251,7 @@ void add_positions(NativeCallPtr call, const std::string& name, native::pb::Grou
                    native::pb::GroupDescription in_order = group;
                    in_order.mutable_partitions()->Clear();
                    for (const auto& [place, nth] : places) *in_order.add_partitions() = group.partitions(nth);
-                   reply_with_ends(std::move(call), std::move(in_order));
+                   reply_with_ends(std::move(call), std::move(in_order), pending);
                  });
 }
 
@@ -391,7 +392,7 @@ void handle_describe_group(NativeCallPtr call) {
         if (!found.error) {
           fill(group, places, found);
           add_group_facts(*call, group, found.facts);
-          return add_positions(std::move(call), name, std::move(group), std::move(places));
+          return add_positions(std::move(call), name, std::move(group), std::move(places), found.facts.pending);
         }
         if (found.error->code != Errc::unknown_group) return call->fail(*found.error);
         GroupApi& again = call->broker().groups();
@@ -403,7 +404,8 @@ void handle_describe_group(NativeCallPtr call) {
                          Places seats;
                          fill(described, seats, classic.front());
                          add_group_facts(*call, described, classic.front().facts);
-                         add_positions(std::move(call), name, std::move(described), std::move(seats));
+                         add_positions(std::move(call), name, std::move(described), std::move(seats),
+                                       classic.front().facts.pending);
                        });
       });
 }

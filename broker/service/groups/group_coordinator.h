@@ -182,6 +182,7 @@ class GroupCoordinator final : private GroupHost {
                        std::optional<RowWriter::Within> transaction = std::nullopt);
   /// The keys of the group's positions in open transactions, including those that are being written.
   std::set<std::string, std::less<>> unstable_keys(std::string_view group) const;
+  PendingCommits pending_commits(std::string_view group) const;
   void mark_unstable(const OffsetsRequest& request, OffsetsReply& reply) const;
   bool has_expired(const OffsetKey& key, const LatestRecord& record, std::int64_t now_ms);
   /// Deletes the group's record if nothing is left of it.

@@ -53,7 +53,10 @@ GroupDescription GroupCoordinator::Group::describe() const {
 GroupFacts GroupCoordinator::facts(std::string_view group, bool with_history) const {
   GroupFacts told{.muted = static_cast<bool>(records_->find(mute_key(group))),
                   .turnover = history_.turnover(group, wall_ms())};
-  if (with_history) told.history = history_.events(group);
+  if (with_history) {
+    told.history = history_.events(group);
+    told.pending = pending_commits(group);
+  }
   const auto until = self_assigned_until_.find(group);
   told.self_assigned = until != self_assigned_until_.end() && now() < until->second;
   const auto at = groups_.find(group);

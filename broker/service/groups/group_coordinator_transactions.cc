@@ -36,6 +36,17 @@ std::set<std::string, std::less<>> GroupCoordinator::unstable_keys(std::string_v
   return keys;
 }
 
+PendingCommits GroupCoordinator::pending_commits(std::string_view group) const {
+  const std::string prefix = offset_prefix(group);
+  const PendingRows::Map& pending = records_->pending();
+  PendingCommits commits;
+  for (auto at = pending.lower_bound(prefix); at != pending.end() && at->first.starts_with(prefix); ++at)
+    for (const PendingRows::Row& row : at->second)
+      if (const auto offset = decode_offset(row.value, row.headers))
+        commits.emplace(row.producer, offset->committed_ms);
+  return commits;
+}
+
 void GroupCoordinator::mark_unstable(const OffsetsRequest& request, OffsetsReply& reply) const {
   const auto unstable = unstable_keys(request.group);
   if (unstable.empty()) return;
