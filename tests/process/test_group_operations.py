@@ -198,6 +198,14 @@ class OneNode(Operator, CliTest):
         writer.end(COMMIT)
         self.assertNotIn("transactions", self.described())
 
+    def test_records_that_are_deleted_unread_are_a_warning_and_a_metric(self):
+        self.set_position("g", "t", 150)
+        self.ok("topic", "trim", "t", "--before", "end", "--yes")
+        self.assertEqual((self.page()["lag"], self.problems()), (0, [("group_missed_records", "warning")]))
+        self.assertIn('sluice_group_missed_records{group="g"} 50', self.metrics())
+        self.ok("group", "reset", "g", "--topic", "t:0", "--to", "start")
+        self.assertEqual((self.page()["lag"], self.problems()), (0, []))
+
     def test_a_muted_group_stays_so_until_it_is_deleted(self):
         self.refused("group", "mute", "g", says=["not found"])
         for position, severity in ((194, "notice"), (0, "warning")):

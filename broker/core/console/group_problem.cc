@@ -6,6 +6,7 @@
 
 #include "broker/core/console/lag_cause.h"
 #include "broker/core/console/phrases.h"
+#include "broker/core/groups/missed_records.h"
 
 namespace sluice::broker {
 namespace {
@@ -54,6 +55,33 @@ std::optional<Problem> problem_of_group(const GroupFigures& group, std::int64_t 
   if (cause->code == "missing_topic") return explained("group_topic_missing", notice, "lacks a topic");
   if (group.lag() > 0 && group.growing_minutes >= kLongGrowthMinutes) return explained("lag_grows", notice, behind);
   return std::nullopt;
+}
+
+std::optional<Problem> loss_of_group(const GroupFigures& group, const Figures& figures) {
+  if (group.facts.muted) return std::nullopt;
+  std::uint64_t missed = 0;
+  const PositionFigures* first = nullptr;
+  for (const PositionFigures& one : group.positions) {
+    const std::uint64_t records = missed_records(one.position, one.start);
+    if (records == 0) continue;
+    // A memory topic promises no delivery, and skips offsets at each start.
+    if (const TopicFigures* const topic = figures.topic(one.topic); topic != nullptr && topic->memory) continue;
+    missed += records;
+    if (first == nullptr) first = &one;
+  }
+  if (first == nullptr) return std::nullopt;
+  return Problem{
+      "group_missed_records",
+      Problem::Severity::warning,
+      fmt::format("the consumer group '{}' has missed {}, because retention or a trim deleted them first. "
+                  "Partition {} of {} starts at {}, and the group is at {}",
+                  phrase::shortened(group.id), phrase::count(missed, "record"), first->partition, first->topic,
+                  phrase::number(first->start), phrase::number(first->position)),
+      "raise the topic's retention, or make the consumers faster. The warning ends with the group's next commit "
+      "there, or after `sluice group reset GROUP --topic TOPIC:PARTITION --to start`",
+      true,
+      "group",
+      group.id};
 }
 
 }  // namespace sluice::broker

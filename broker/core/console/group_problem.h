@@ -11,5 +11,7 @@ namespace sluice::broker {
 
 /// A muted group has none.
 std::optional<Problem> problem_of_group(const GroupFigures& group, std::int64_t now_ms);
+/// Records were deleted before the group read them. It may have another problem as well.
+std::optional<Problem> loss_of_group(const GroupFigures& group, const Figures& figures);
 
 }  // namespace sluice::broker

@@ -250,6 +250,7 @@ struct ProblemList {
 
   void group(const GroupFigures& group) {
     if (auto problem = problem_of_group(group, figures.time_ms)) found.push_back(std::move(*problem));
+    if (auto loss = loss_of_group(group, figures)) found.push_back(std::move(*loss));
   }
 
   /// Warnings come first, then the groups with members, and then those with the largest lag.

@@ -18,6 +18,14 @@ MetricFamily with_group_signs(MetricFamily family, const FamilySource& source, s
   return family;
 }
 
+MetricFamily group_missed(const FamilySource& source) {
+  return with_group_signs({"sluice_group_missed_records",
+                           "Records that were deleted before a consumer group read them, until it commits again.",
+                           kGauge,
+                           {}},
+                          source, &GroupSigns::missed);
+}
+
 MetricFamily group_muted(const FamilySource& source) {
   return with_group_signs({"sluice_group_muted", "1 for each consumer group that an operator has muted.", kGauge, {}},
                           source, &GroupSigns::muted);
@@ -64,7 +72,8 @@ MetricFamily backlogs(const FamilySource& source) {
 }  // namespace
 
 void list_group_families(Families& all) {
-  all.insert(all.end(), {group_lag, group_muted, group_restarts, group_unknown_lags, group_unmoved, backlogs});
+  all.insert(all.end(),
+             {group_lag, group_missed, group_muted, group_restarts, group_unknown_lags, group_unmoved, backlogs});
 }
 
 }  // namespace sluice::broker::metrics

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/core/groups/consumer_protocol.h"
+#include "broker/core/groups/missed_records.h"
 #include "broker/service/groups/group_coordinator.h"
 #include "broker/service/groups/share_groups.h"
 #include "protocol/base/log.h"
@@ -128,7 +129,7 @@ TopicsRead GroupCoordinator::topics_read() const {
 }
 
 GroupLags GroupCoordinator::lags(const LogRanges& ranges) {
-  std::map<std::string, std::size_t> unknown_ends;  // by group
+  std::map<std::string, std::size_t> unknown_ends, missed;  // by group
   LagSum sum(wall_ms());
   std::string group, topic;
   bool is_read = false;
@@ -144,11 +145,16 @@ GroupLags GroupCoordinator::lags(const LogRanges& ranges) {
     }
     // A group that has left a topic is not behind in it.
     if (!is_read) return true;
-    const auto range = ranges.find({shard_.context.view.find(of->topic)->id, of->partition});
-    if (range == ranges.end())
+    const TopicInfo& read = *shard_.context.view.find(of->topic);
+    const auto range = ranges.find({read.id, of->partition});
+    if (range == ranges.end()) {
       ++unknown_ends[group];
-    else
-      sum.add(*of, *offset, range->second);
+      return true;
+    }
+    sum.add(*of, *offset, range->second);
+    if (const std::uint64_t records = missed_records(offset->offset.value, range->second.start.value);
+        records != 0 && read.settings.storage != TopicStorage::memory)
+      missed[group] += records;
     return true;
   });
   GroupLags all = sum.take();
@@ -156,7 +162,8 @@ GroupLags GroupCoordinator::lags(const LogRanges& ranges) {
     GroupSigns one = signs(listed.id, ranges);
     if (const auto unknown = unknown_ends.find(listed.id); unknown != unknown_ends.end())
       one.unknown_lags += unknown->second;
-    if (one.muted + one.restarts + one.unknown_lags > 0) all.signs.push_back(std::move(one));
+    if (const auto records = missed.find(listed.id); records != missed.end()) one.missed = records->second;
+    if (one.muted + one.restarts + one.unknown_lags + one.missed > 0) all.signs.push_back(std::move(one));
   }
   return all;
 }

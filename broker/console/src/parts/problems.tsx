@@ -14,6 +14,7 @@ const TITLES: Record<string, string> = {
   group_beyond_end: "groups have a position beyond the end",
   group_crash_loop: "groups are in a crash loop",
   group_member_gone: "groups wait for a member that is gone",
+  group_missed_records: "groups have missed records",
   group_topic_missing: "groups wait for a topic that does not exist",
   group_stuck: "groups are stuck",
   group_without_members: "groups have lag and no members",
