@@ -227,6 +227,16 @@ Result<void> derive_queue_rules(QueueDefinition& queue) {
   return {};
 }
 
+GivenQueueSettings defaults_unlike_kafkas() {
+  QueueDefinition own{.name = {}, .made_by = WorkerKind::native}, kafkas;
+  queue_setting::set_defaults(own);
+  queue_setting::set_defaults(kafkas);
+  GivenQueueSettings defaults;
+  for (const auto& rule : queue_setting::kRules)
+    if (rule.text(own, false) != rule.text(kafkas, false)) defaults.emplace(rule.name, rule.text(own, false));
+  return defaults;
+}
+
 Result<QueueDefinition> change_queue_settings(QueueDefinition queue, std::span<const TopicSettingChange> changes,
                                               bool replace) {
   if (replace) queue.given.clear();

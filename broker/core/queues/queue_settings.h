@@ -17,6 +17,8 @@ inline constexpr std::string_view kKeepSetting = "keep", kPerKeySetting = "per_k
 
 /// Sets `from` and `rules` by `made_by` and `given`. Errors: config.
 Result<void> derive_queue_rules(QueueDefinition& queue);
+/// Sluice's defaults, as far as a queue that Kafka's clients have made has others.
+GivenQueueSettings defaults_unlike_kafkas();
 
 /// Returns the queue with all changes, made in order. With `replace`, settings that are not named go back to their defaults.
 /// Errors: config, naming the setting and its allowed values.

@@ -1,6 +1,7 @@
 // `sluice queue create`, `set`, `pause`, `resume` and `delete`.
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <memory>
 
 #include "client/cli/queues/queue.h"
@@ -102,9 +103,14 @@ int delete_queue(Session& session, const QueueChangeOptions& given) {
   const auto client = session.connect();
   if (!client) return kFailed;
   const Admin admin = client->admin();
+  const auto told = admin.describe_queue(given.name, session.timeout()).get();
+  if (told && std::ranges::count(told->workers, "kafka", &QueueDescription::Worker::protocol) != 0)
+    session.note(
+        fmt::format("warning: share consumers of '{}' are running. Unless you stop them first, they create the queue "
+                    "again with Kafka's defaults",
+                    visible(given.name)));
   if (!given.yes) {
     // A name without a queue can still have settings, or a claim that a crash has left.
-    const auto told = admin.describe_queue(given.name, session.timeout()).get();
     if (!told && told.error().code != ErrorCode::unknown_queue)
       return complain_of_queue(session, "delete", given.name, told.error());
     const std::string question =

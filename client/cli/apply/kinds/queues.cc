@@ -49,6 +49,13 @@ bool is_kafkas(const QueueDescription& told) {
   });
 }
 
+/// A file means Sluice's defaults. So they become explicit settings of a queue that has Kafka's.
+broker::GivenQueueSettings settings_for(const WantedQueue& wanted, const QueueDescription& told) {
+  broker::GivenQueueSettings given = wanted.definition.given;
+  if (is_kafkas(told)) given.merge(broker::defaults_unlike_kafkas());
+  return given;
+}
+
 /// Takes as many topics as one call may name.
 std::vector<std::string> take_topics(Names& topics) {
   std::vector<std::string> taken;
@@ -60,7 +67,7 @@ std::vector<std::string> take_topics(Names& topics) {
 std::vector<SettingChange> plan_queue_settings(Plan& plan, Change& change, const WantedQueue& wanted,
                                                const QueueDescription& told) {
   std::vector<SettingChange> settings;
-  broker::GivenQueueSettings rest = wanted.definition.given;
+  broker::GivenQueueSettings rest = settings_for(wanted, told);
   for (const SettingInfo& present : told.settings) {
     const auto given = rest.extract(present.name);
     if (given ? given.mapped() == present.value : present.is_default || present.name == "paused") continue;
@@ -71,6 +78,9 @@ std::vector<SettingChange> plan_queue_settings(Plan& plan, Change& change, const
     if (present.name == broker::kPerKeySetting && !told.queue.topics.empty())
       plan.refuse(change.id(), fmt::format("per_key is fixed; write `per_key: {}`, or add a queue with another name",
                                            present.value));
+    if (present.name == "from" && present.is_default && is_kafkas(told) && !told.queue.topics.empty())
+      change.details.emplace_back(
+          "a share consumer has created the queue, so the records from before that are no jobs");
     if (present.name == broker::kKeepSetting && after == "false" && wanted.definition.rules.per_key == 0)
       change.risks.push_back(fmt::format("without keep, retention deletes unread and dead jobs (the queue has {})",
                                          jobs_text(told.queue)));
@@ -94,8 +104,7 @@ void plan_wanted_queue(Plan& plan, Change& change, const WantedQueue& wanted, co
   }
   for (const std::string& topic : added) {
     const TopicState state = plan.need_topic(change, topic, true);
-    const bool takes_old =
-        state.exists && !state.is_new && !wanted.definition.given.contains("from") && !is_kafkas(told);
+    const bool takes_old = state.exists && !state.is_new && !wanted.definition.given.contains("from");
     change.details.push_back("+ topic " + topic +
                              (takes_old ? ": all its old records become jobs, too; `from: end` skips them" : ""));
   }
