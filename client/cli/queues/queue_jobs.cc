@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "client/cli/queues/queue.h"
+#include "client/cli/queues/topic_queues.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {
@@ -58,6 +59,12 @@ int change_jobs(Session& session, const QueueJobsOptions& given) {
   const auto client = session.connect();
   if (!client) return kFailed;
   const Admin admin = client->admin();
+  if (given.purges && !given.dead && !given.job)
+    if (const auto told = admin.describe_queue(given.name, session.timeout()).get())
+      for (const auto& [name, records] : held_by_transactions(session, admin, {told->queue}))
+        session.note(fmt::format(
+            "warning: the purge leaves {}, and these jobs run when it ends; `sluice transaction list` shows it",
+            held_records_text(records)));
   if (!given.yes) {
     const auto told = admin.describe_queue(given.name, session.timeout()).get();
     if (!told) return complain_of_queue(session, given.attempt(), given.name, told.error());

@@ -12,6 +12,7 @@
 #include "client/cli/base/topic_facts.h"
 #include "client/cli/groups/backlog_view.h"
 #include "client/cli/queues/queue.h"
+#include "client/cli/queues/topic_queues.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {
@@ -45,27 +46,28 @@ std::string oldest_job_text(const JobCounts& jobs) {
   return jobs.ready == 0 ? "-" : age_text(static_cast<std::int64_t>(jobs.oldest_ms));
 }
 
-std::string queue_notes_text(const QueueInfo& queue) {
+std::string queue_notes_text(const QueueInfo& queue, const HeldRecords& held) {
   std::vector<std::string> notes;
   if (queue.paused) notes.emplace_back("paused");
   if (queue.jobs.blocked != 0) notes.push_back(count_text(queue.jobs.blocked) + " blocked");
   if (queue.jobs.lost != 0) notes.push_back(count_text(queue.jobs.lost) + " lost");
+  if (held.contains(queue.name)) notes.push_back(held_records_text(held.at(queue.name)));
   if (!queue.complete) notes.emplace_back("a partition does not answer");
   return fmt::format("{}", fmt::join(notes, ", "));
 }
 
-std::string queue_list_table(const std::vector<QueueInfo>& queues, bool colour) {
+std::string queue_list_table(const std::vector<QueueInfo>& queues, const HeldRecords& held, bool colour) {
   std::vector<Column> columns = {{"QUEUE"},      {"READY", true},  {"RUNNING", true}, {"WAITING", true},
                                  {"DEAD", true}, {"OLDEST", true}, {"WORKERS", true}};
   const bool has_notes =
-      std::ranges::any_of(queues, [](const QueueInfo& one) { return !queue_notes_text(one).empty(); });
+      std::ranges::any_of(queues, [&](const QueueInfo& one) { return !queue_notes_text(one, held).empty(); });
   if (has_notes) columns.push_back({"NOTES"});
   std::vector<std::vector<std::string>> rows;
   for (const QueueInfo& one : queues) {
     rows.push_back({visible(one.name), count_text(one.jobs.ready), count_text(one.jobs.running),
                     count_text(one.jobs.waiting), count_text(one.jobs.dead), oldest_job_text(one.jobs),
                     count_text(one.workers)});
-    if (has_notes) rows.back().push_back(queue_notes_text(one));
+    if (has_notes) rows.back().push_back(queue_notes_text(one, held));
   }
   return table(std::move(columns), std::move(rows), colour);
 }
@@ -75,12 +77,16 @@ int list_queues(Session& session, const QueueShowOptions& given) {
   if (!client) return kFailed;
   const auto queues = client->admin().list_queues(given.topic, session.timeout()).get();
   if (!queues) return session.complain("cannot list the queues", queues.error());
+  const HeldRecords held = held_by_transactions(session, client->admin(), *queues);
   if (given.output == "json") {
     auto json = ordered_json::array();
-    for (const QueueInfo& one : *queues) json.emplace_back(queue_info_json(one))["workers"] = one.workers;
+    for (const QueueInfo& one : *queues) {
+      json.emplace_back(queue_info_json(one))["workers"] = one.workers;
+      if (held.contains(one.name)) json.back()["uncommitted"] = held.at(one.name);
+    }
     return session.print(queue_json_text(json));
   }
-  if (!queues->empty()) return session.print(queue_list_table(*queues, session.terminal.colour_out));
+  if (!queues->empty()) return session.print(queue_list_table(*queues, held, session.terminal.colour_out));
   session.note(fmt::format("there is no queue{} that you may see; `sluice work` or `sluice queue create` makes one",
                            given.topic.empty() ? "" : " of this topic"));
   return kDone;
@@ -199,7 +205,8 @@ Command queue_list_verb(Session& session) {
       "OLDEST "
       "is the age of the oldest ready job.",
       "json is [{\"queue\", \"topics\", \"paused\", \"complete\", \"ready\", \"running\", \"waiting\", \"blocked\", "
-      "\"dead\", \"lost\", \"oldest_ms\", \"workers\"}]."};
+      "\"dead\", \"lost\", \"oldest_ms\", \"workers\"}]. A queue that waits for a transaction also has "
+      "\"uncommitted\"."};
   verb.flags = {
       known_as("-t",
                {"--topic", "TOPIC", "only the queues and jobs of this topic", &given->topic, {}, Completes::topics}),

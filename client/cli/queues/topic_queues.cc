@@ -1,8 +1,10 @@
 #include "client/cli/queues/topic_queues.h"
 
 #include <fmt/core.h>
+#include <sluice/inspection.h>
 
 #include "client/cli/queues/queue.h"
+#include "protocol/base/plain_text.h"
 
 namespace sluice::cli {
 
@@ -14,12 +16,35 @@ std::vector<QueueInfo> queues_of_topic(const Session& session, const Admin& admi
   return {};
 }
 
+HeldRecords held_by_transactions(const Session& session, const Admin& admin, const std::vector<QueueInfo>& queues) {
+  // Each queue costs a request. So many queues are asked only if the caller sees an open transaction.
+  constexpr std::size_t kFewQueues = 32;
+  HeldRecords held;
+  if (queues.size() > kFewQueues)
+    if (const auto open = admin.list_transactions({}, session.timeout()).get(); !open || open->total == 0) return held;
+  for (const QueueInfo& queue : queues) {
+    if (!queue.complete) continue;
+    const auto backlog = admin.backlog(queue.name, session.timeout()).get();
+    if (!backlog) break;
+    if (backlog->uncommitted != 0) held[queue.name] = backlog->uncommitted;
+  }
+  return held;
+}
+
+std::string held_records_text(std::uint64_t records) {
+  return count_of(records, "record") + " held back by an open transaction";
+}
+
 void warn_of_unfinished_jobs(const Session& session, const Admin& admin, const std::string& topic,
-                             std::string_view fate) {
-  for (const QueueInfo& queue : queues_of_topic(session, admin, topic)) {
-    if (queue.complete && !has_jobs(queue.jobs)) continue;
+                             std::string_view fate, bool has_transaction) {
+  const std::vector<QueueInfo> queues = queues_of_topic(session, admin, topic);
+  const HeldRecords held = has_transaction ? held_by_transactions(session, admin, queues) : HeldRecords();
+  for (const QueueInfo& queue : queues) {
+    std::string jobs = queue.complete && !has_jobs(queue.jobs) ? "" : jobs_text(queue);
+    if (held.contains(queue.name)) jobs += (jobs.empty() ? "" : ", ") + held_records_text(held.at(queue.name));
+    if (jobs.empty()) continue;
     session.note(fmt::format("warning: the queue '{}' has unfinished jobs in '{}' ({}); {}", visible(queue.name), topic,
-                             jobs_text(queue), fate));
+                             jobs, fate));
   }
 }
 

@@ -120,8 +120,12 @@ bool Working::is_empty(const Admin& admin) {
   if (!told && told.error().code == ErrorCode::unauthorized) failure_ = told.error();
   if (told && !std::exchange(is_paused_, told->queue.paused) && is_paused_)
     agent::note_briefly("the queue is paused, so its ready jobs wait for `sluice queue resume`");
-  return told && counts.taken == taken_when_asked_ &&
-         std::ranges::none_of(told->partitions, [this](const auto& partition) { return has_our_jobs(partition); });
+  if (!told || counts.taken != taken_when_asked_ ||
+      std::ranges::any_of(told->partitions, [this](const auto& partition) { return has_our_jobs(partition); }))
+    return false;
+  if (std::ranges::count(told->causes, "transaction", &QueueDescription::Cause::code) != 0)
+    agent::note_briefly("further jobs are held back by an open transaction; `sluice transaction list` shows it");
+  return true;
 }
 
 void Working::await_programs(std::chrono::milliseconds limit, bool with_outcomes) const {

@@ -12,6 +12,7 @@
 #include "client/cli/base/topic_facts.h"
 #include "client/cli/objects/bucket_facts.h"
 #include "client/cli/queues/topic_queues.h"
+#include "client/cli/topics/topic_transactions.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {
@@ -217,7 +218,13 @@ int remove(Session& session, const TopicOptions& given) {
     auto told = admin.describe_topic(name, session.timeout()).get();
     if (!told) return session.complain(fmt::format("cannot delete the topic '{}'", name), told.error());
     warn_of_bucket(session, told->topic);
-    warn_of_unfinished_jobs(session, admin, name, "they are deleted with the topic");
+    DeletedBelow deleted;
+    for (std::int32_t partition = 0; const PartitionDescription& one : told->partitions) {
+      if (!one.error && one.start_offset < one.end_offset) deleted[partition] = one.end_offset;
+      ++partition;
+    }
+    const bool has_transaction = warn_of_open_transactions(session, admin, name, deleted);
+    warn_of_unfinished_jobs(session, admin, name, "they are deleted with the topic", has_transaction);
     question += fmt::format("{}'{}' with {}", question.empty() ? "Delete " : ", ", name, records_phrase(*told));
   }
   if (!session.may_destroy(given.yes, question + "?")) return kFailed;

@@ -13,6 +13,7 @@
 #include "client/cli/base/topic_facts.h"
 #include "client/cli/objects/bucket_facts.h"
 #include "client/cli/queues/topic_queues.h"
+#include "client/cli/topics/topic_transactions.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {
@@ -154,7 +155,12 @@ int Trimming::run() {
   const Admin admin = client->admin();
   if (const int wrong = find_pieces(*client, *before); wrong != kDone) return wrong;
   const std::uint64_t records = records_of(pieces_);
-  if (records != 0) warn_of_unfinished_jobs(session_, admin, given_.name, "those of the deleted records can be lost");
+  DeletedBelow deleted;
+  for (const Piece& piece : pieces_)
+    if (piece.records() != 0) deleted[piece.partition] = piece.new_start;
+  const bool has_transaction = warn_of_open_transactions(session_, admin, given_.name, deleted);
+  if (records != 0)
+    warn_of_unfinished_jobs(session_, admin, given_.name, "those of the deleted records can be lost", has_transaction);
   if (given_.dry_run) return report(false);
   if (records != 0) {
     const std::string question =

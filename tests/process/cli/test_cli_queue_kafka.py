@@ -2,6 +2,7 @@
 from job_queue import QueueTest
 from kafka_shapes import KafkaClient
 from share_member import ShareMember
+from transactions import Writer
 
 
 class BesideKafka(QueueTest):
@@ -22,3 +23,16 @@ class BesideKafka(QueueTest):
         self.ok("diff", "-f", str(file))
         member.fetch(wait_ms=0)
         self.assertIn("share consumers of 'mailer' are running", self.ok("queue", "delete", "mailer", "--yes").err)
+
+    def test_each_verb_says_that_a_transaction_holds_jobs_back(self):
+        self.queue(jobs=["before"])
+        self.assertEqual(Writer(self.node, "slow").send(b"open", topic="mail"), 0)
+        self.ok("produce", "mail", given=b"a\nb\nc\n")
+        self.assertIn("held back by an open transaction", self.drain("true").err)
+        held = "4 records held back by an open transaction"
+        self.assertIn(held, self.ok("queue", "list").lines()[1])
+        self.assertEqual(self.ok("queue", "list", "-o", "json").json()[0]["uncommitted"], 4)
+        self.assertIn(held, self.ok("queue", "purge", "mailer", "--yes").err)
+        self.assertNotIn("transaction", self.ok("topic", "trim", "mail", "--before", "1", "--yes").err)
+        for verb in ("trim", "mail", "--before", "end", "--dry-run"), ("delete", "mail", "--yes"):
+            self.assertRegex(self.ok("topic", *verb).err, rf"(?s)transaction \('slow'\) loses records.*queue 'mailer'.*{held}")
