@@ -10,6 +10,7 @@ namespace sluice::broker::sim::queues {
 
 History::History(Surroundings around, JobLimits limits, AppliedQueue attached)
     : around_(std::move(around)), limits_(limits), state_(std::move(attached)) {
+  if (!around_.log.records.empty()) older_below_ = around_.log.records.rbegin()->first.next();
   if (state_.next != state_.start) violate("vanished job", state_.start, "lies before the beginning of its queue");
 }
 
@@ -31,6 +32,7 @@ bool History::is_ordered(Order::Verb verb, Offset offset, bool dead, WallTime fr
 }
 
 bool History::may_be_compacted(Offset offset) const {
+  if (state_.rules.keep && offset >= older_below_) return false;
   const auto& records = around_.log.records;
   const TrueRecord& record = records.at(offset);
   const auto replaces = [&](const auto& later) {

@@ -2,7 +2,8 @@
 //
 // 1. Each record below `next` is in exactly one place, or has left for good. It leaves only for a cause: a worker's `done`,
 //    compaction, a purge, its age as a dead job, or the start of the log. The queue counts it under that cause.
-//    `retention.ms` deletes no job that it must wait for. A job dies only for a cause, and only a redrive revives it.
+//    `retention.ms` and compaction delete no job that they must wait for. A job dies only for a cause, and
+//    only a redrive revives it.
 // 2. No job comes after its confirmed `done`, before its time, or beyond its attempts. A failure uses one attempt, and a
 //    job that is given back uses none. A lease is committed before its job is sent, and an outcome before its answer.
 // 3. A job has one lease, which does not end while its worker may trust it. Only the first jobs of a key's line run. So a
@@ -105,7 +106,8 @@ class History {
   const Surroundings around_;
   JobLimits limits_;
   AppliedQueue state_;
-  WallTime now_{0};  ///< of `state_`
+  Offset older_below_{0};  ///< compaction may have removed these records before the queue came
+  WallTime now_{0};        ///< of `state_`
   std::uint64_t steps_ = 0, last_unpaused_step_ = 0;
   std::size_t returned_jobs_ = 0;  ///< went back into runs, which they may do beyond the limit
   std::map<Offset, Job> jobs_;

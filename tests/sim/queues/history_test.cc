@@ -129,7 +129,17 @@ TEST_F(JobHistory, FindsADoneThatNobodySent) {
   EXPECT_EQ(verdict, "vanished job");
 }
 
+TEST_F(JobHistory, FindsACompactionThatDoesNotWait) {
+  log.compacted = true;
+  apply();  // the queue is older than the records
+  const Offset first = read({.key = "a"});
+  read({.key = "a"});
+  remove(first, kLost);
+  EXPECT_EQ(verdict, "vanished job");
+}
+
 TEST_F(JobHistory, LetsCompactionTakeOnlyAReplacedRecord) {
+  state.rules.keep = false;
   log.compacted = true;
   const Offset first = read({.key = "a"}), second = read({.key = "a"});
   remove(first, kLost);
