@@ -19,6 +19,7 @@
 #include "protocol/transport/net/resolve.h"
 #include "protocol/transport/net/tcp.h"
 #include "protocol/transport/process/log_writer.h"
+#include "protocol/transport/process/service_manager.h"
 
 namespace sluice::broker {
 
@@ -30,6 +31,22 @@ constexpr Nanos kSayWhyEvery = std::chrono::seconds(10);
 constexpr Nanos kJoinWithin = std::chrono::seconds(20);
 /// Nodes that have exchanged their addresses write their rows at about the same time.
 constexpr Nanos kAddressMovesWithin = std::chrono::seconds(2);
+
+/// Tells systemd about a wait for other nodes. A long wait counts as a finished start, because the gateway's unit and
+/// the upgrade of a package would otherwise hang for as long as the other machines are down.
+class WaitForNodes {
+ public:
+  explicit WaitForNodes(std::string_view whom) {
+    tell_service_manager(fmt::format("STATUS=Serves no clients yet: waits for {}", whom));
+  }
+  void has_lasted(Nanos time) {
+    constexpr Nanos kHoldsUnitsFor = std::chrono::seconds(5);
+    if (time >= kHoldsUnitsFor && !std::exchange(counts_as_started_, true)) tell_service_manager("READY=1");
+  }
+
+ private:
+  bool counts_as_started_ = false;
+};
 
 [[noreturn]] void exit_dismissed(const Error& why) {
   log_error("{}", why.message);
@@ -153,6 +170,8 @@ Result<std::optional<pb::Joined>> Node::ask_to_join(const ClusterKey& key, Newco
   const auto probes = patience ? nullptr : answer_probes(loop, settings_.metrics_listen);
   const SteadyTime begun = loop.steady();
   SteadyTime say_why = begun + std::chrono::seconds(2);
+  std::optional<WaitForNodes> wait;
+  if (!patience) wait.emplace("the nodes of cluster.join");
   while (!outcome) {
     bool due = false;
     const Clock::TimerId timer = loop.call_after(kLookEvery, [&] { due = true; });
@@ -162,6 +181,7 @@ Result<std::optional<pb::Joined>> Node::ask_to_join(const ClusterKey& key, Newco
     if (patience && loop.steady() - begun > *patience)
       return fail(Errc::invalid_argument, "no node of the invitation has admitted this one. " + newcomer.waits_for());
     if (patience) continue;
+    wait->has_lasted(loop.steady() - begun);
     if (pause_(Millis(0))) return fail(Errc::shutting_down, "a signal has ended the wait for the cluster");
     if (loop.steady() < say_why) continue;
     say_why = loop.steady() + kSayWhyEvery;
@@ -204,6 +224,7 @@ Result<void> Node::await_cluster() {
   on_thread(*long_requests_, [](Thread& thread) {
     if (thread.operators) thread.operators->health().waits_for_cluster(true);
   });
+  WaitForNodes wait("a majority of its cluster");
   for (Nanos waited = kLookEvery, shared_for{0};; waited += kLookEvery) {
     bool may_serve = false;
     Result<void> has_own_addresses;
@@ -211,7 +232,11 @@ Result<void> Node::await_cluster() {
       may_serve = thread.unit->services().members().may_serve();
       has_own_addresses = check_client_addresses(thread.unit->services().cluster().nodes(), *self);
     });
-    if (may_serve && (has_own_addresses || shared_for >= kAddressMovesWithin)) return has_own_addresses;
+    if (may_serve && (has_own_addresses || shared_for >= kAddressMovesWithin)) {
+      tell_service_manager("STATUS=");
+      return has_own_addresses;
+    }
+    wait.has_lasted(waited);
     if (may_serve) shared_for += kLookEvery;
     if (pause_(kLookEvery)) return fail(Errc::shutting_down, "a signal has ended the wait for the cluster");
     if (waited % kSayWhyEvery == Nanos(0))

@@ -4,6 +4,7 @@ import socket
 import unittest.mock
 
 from broker import START_LIMIT_S, BrokerTest, wait_until
+from nodes import NodesTest
 
 
 class ServiceManager(BrokerTest):
@@ -30,3 +31,19 @@ class ServiceManager(BrokerTest):
             broker = self.broker()
         wait_until(lambda: broker.log_lines("cannot tell the service manager READY=1"), "a line in the log")
         self.assertEqual(broker.terminate()[0], 0)
+
+
+class WithoutMajority(NodesTest):
+    def test_a_member_says_that_it_waits_and_lets_other_units_start(self):
+        first, second = self.machine(shards=1), self.join(self.machine(shards=1))
+        second.kill()
+        first.kill()
+        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as manager:
+            manager.bind(str(self.scratch / "notify"))
+            manager.settimeout(START_LIMIT_S)
+            with unittest.mock.patch.dict(os.environ, NOTIFY_SOCKET=manager.getsockname()):
+                second.launch()
+            self.assertRegex(manager.recv(100), b"^STATUS=.*waits for a majority")
+            self.assertEqual(manager.recv(100), b"READY=1")
+            first.start()
+            self.assertEqual(manager.recv(100), b"STATUS=")

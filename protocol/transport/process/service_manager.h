@@ -5,7 +5,7 @@
 
 namespace sluice::broker {
 
-/// Sends `READY=1` or `STOPPING=1` to systemd if it started the process as a service of Type=notify (NOTIFY_SOCKET).
+/// Sends a state such as `READY=1` to systemd if it started the process as a service of Type=notify (NOTIFY_SOCKET).
 void tell_service_manager(std::string_view state);
 
 }  // namespace sluice::broker
