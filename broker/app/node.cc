@@ -18,6 +18,8 @@
 #include "broker/app/node_certificates.h"
 #include "broker/app/node_thread.h"
 #include "broker/app/settings/memory_plan.h"
+#include "broker/group/direct_writes.h"
+#include "protocol/base/byte_sizes.h"
 #include "protocol/base/log.h"
 #include "protocol/base/start_thread.h"
 #include "protocol/transport/net/resolve.h"
@@ -190,8 +192,14 @@ void Node::fit_settings() {
     settings_.log_max_open_files = fitted.segment_files;
   }
   const std::uint64_t budget =
-      settings_.memory_budget_bytes != 0 ? settings_.memory_budget_bytes : default_memory_budget();
-  const std::uint64_t largest = plan_memory(budget, shards, settings_.kafka_max_request_bytes).max_request_bytes;
+      settings_.memory_budget_bytes != 0 ? settings_.memory_budget_bytes : default_memory_budget(shards);
+  const MemoryPlan plan = plan_memory(budget, shards, settings_.kafka_max_request_bytes);
+  const std::uint64_t for_runs = DirectWrites::kLeastBuffers * settings_.log_run_most_bytes;
+  if (settings_.log_run_bytes != 0 && plan.flush_buffer_bytes < for_runs)
+    log_warn(
+        "direct writes are off, so large batches are written twice: raise memory.budget_bytes from {} MiB to {} MiB",
+        budget / kMiB, (2 * for_runs + kMiB - 1) / kMiB * shards);  // flush buffers are half of a share
+  const std::uint64_t largest = plan.max_request_bytes;
   if (largest < settings_.kafka_max_request_bytes) {
     log_info(
         "requests of up to {} KiB are taken: that is an eighth of a shard's memory of {} MiB; memory.budget_bytes "

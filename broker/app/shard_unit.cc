@@ -19,8 +19,9 @@ constexpr std::uint64_t kLeastEntryBytes = 1U << 20;
 constexpr Nanos kDrainLimit = std::chrono::seconds(5);
 
 MemoryPlan memory_of(const Settings& settings, const NodeIdentity& identity) {
-  return plan_memory(settings.memory_budget_bytes != 0 ? settings.memory_budget_bytes : default_memory_budget(),
-                     identity.shards, settings.kafka_max_request_bytes);
+  return plan_memory(
+      settings.memory_budget_bytes != 0 ? settings.memory_budget_bytes : default_memory_budget(identity.shards),
+      identity.shards, settings.kafka_max_request_bytes);
 }
 
 }  // namespace

@@ -16,8 +16,6 @@ constexpr Nanos kBusyWindow = std::chrono::milliseconds(20), kLongestBacklog = 8
 constexpr Nanos kLargeBatchTakes = kBusyWindow * 3 / 4, kMixedFor = std::chrono::milliseconds(200);
 /// The waiting entries of a shard have up to so many of the largest writes.
 constexpr std::size_t kWritesAhead = 4;
-/// The flush buffers must have room for so many of the largest writes. Otherwise the journal is faster.
-constexpr std::size_t kLeastBuffers = 16;
 /// The truncation of a file blocks the shard for up to milliseconds. So a shard that serves producers waits longer
 /// before it ends the runs of a partition, and ends fewer at a time.
 struct Ending {

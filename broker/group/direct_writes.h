@@ -27,6 +27,8 @@ using RunsByPartition = std::map<PartitionId, std::vector<storage::Run>>;
 
 class DirectWrites {
  public:
+  /// The flush buffers must have room for so many of the largest writes. Otherwise the journal is faster.
+  static constexpr std::size_t kLeastBuffers = 16;
   /// The offset behind an entry's last batch, for some of its partitions.
   using Ends = std::map<PartitionId, Offset>;
 

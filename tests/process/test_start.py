@@ -210,3 +210,10 @@ class WrongSettings(BrokerTest):
         status, out, err = run_to_end("--version")
         self.assertEqual((status, err), (0, ""))
         self.assertRegex(out, r"^sluiced \d+\.\d+\.\d+\n$")
+
+
+class SmallBudget(BrokerTest):
+    def test_the_warning_names_a_budget_that_allows_direct_writes(self):
+        node = self.broker(shards=2, settings={"memory.budget_bytes": "100MiB"})
+        self.assertTrue(node.log_lines("warning", "direct writes are off", "to 128 MiB"))
+        self.assertFalse(self.broker(shards=2, settings={"memory.budget_bytes": "128MiB"}).log_lines("direct writes are off"))

@@ -10,7 +10,7 @@
 namespace sluice::broker {
 namespace {
 
-constexpr std::uint64_t kMostByDefault = kGiB;
+constexpr std::uint64_t kUsualBudget = kGiB, kUsualShare = 128 * kMiB;
 constexpr std::uint64_t kLeastShare = 16 * kMiB;
 
 }  // namespace
@@ -21,7 +21,9 @@ std::uint64_t usable_memory() {
   return std::min(memory, control_group_limits().memory_bytes.value_or(memory));
 }
 
-std::uint64_t default_memory_budget() { return std::min(usable_memory() / 4, kMostByDefault); }
+std::uint64_t default_memory_budget(std::uint32_t shards, std::uint64_t usable_bytes) {
+  return std::min(usable_bytes / 4, std::max(kUsualBudget, shards * kUsualShare));
+}
 
 MemoryPlan plan_memory(std::uint64_t budget_bytes, std::uint32_t shards, std::uint64_t max_request_bytes) {
   const std::uint64_t share = std::max(budget_bytes / std::max(shards, 1U), kLeastShare);

@@ -29,8 +29,8 @@ struct MemoryPlan {
 
 /// The machine's memory, or less if the control group allows less.
 std::uint64_t usable_memory();
-/// A quarter of usable_memory(), at most 1 GiB.
-std::uint64_t default_memory_budget();
+/// 128 MiB a shard or 1 GiB, whichever is more, but at most a quarter of `usable_bytes`.
+std::uint64_t default_memory_budget(std::uint32_t shards, std::uint64_t usable_bytes = usable_memory());
 
 /// The bounds of one shard.
 MemoryPlan plan_memory(std::uint64_t budget_bytes, std::uint32_t shards, std::uint64_t max_request_bytes);

@@ -419,7 +419,8 @@ const std::vector<Setting>& all_settings() {
        one_of(&Settings::journal_sync, {"auto", "dsync", "fdatasync"})},
       {"journal.direct", "true", "write the journal past the page cache", flag(&Settings::journal_direct)},
       {"memory.budget_bytes", "0",
-       "memory of the node for data, at least 16 MiB a shard; 0: a quarter of the machine's, at most 1 GiB",
+       "memory of the node for data, at least 16 MiB a shard; 0: 1 GiB, or 128 MiB a shard if that is more, but at "
+       "most a quarter of the machine's",
        number(&Settings::memory_budget_bytes, 0, kTiB)},
       {"memory.topic_bytes", "0",
        "what the memory topics of a shard hold, past which their oldest records go; 0: an eighth of its memory",

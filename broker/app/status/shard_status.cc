@@ -110,7 +110,7 @@ NodeStatus ShardUnit::status_of(const NodeSnapshot& node) {
   status.max_partitions = partition_limit(services_.cluster(), settings_.topics_max_partitions);
   status.memory_bytes = process_stats(0).resident_bytes;
   status.memory_budget_bytes =
-      settings_.memory_budget_bytes != 0 ? settings_.memory_budget_bytes : default_memory_budget();
+      settings_.memory_budget_bytes != 0 ? settings_.memory_budget_bytes : default_memory_budget(identity_.shards);
   status.environment = settings_.environment;
   status.certificate_left = node.tls.certificate_left;
   status.on_network = std::ranges::any_of(

@@ -32,9 +32,11 @@ TEST(MemoryPlan, ARequestHasRoomInTheShare) {
   EXPECT_EQ(plan_memory(1, 4, 64 * kMiB).max_request_bytes, 2 * kMiB) << "more than the largest batch of a usual topic";
 }
 
-TEST(MemoryPlan, TheDefaultIsBounded) {
-  EXPECT_GT(default_memory_budget(), 0U);
-  EXPECT_LE(default_memory_budget(), 1024 * kMiB);
+TEST(MemoryPlan, TheDefaultGrowsWithTheShardsUpToAQuarterOfTheMachine) {
+  EXPECT_GT(default_memory_budget(1), 0U);
+  EXPECT_EQ(default_memory_budget(2, 256 * kGiB), kGiB);
+  EXPECT_EQ(default_memory_budget(64, 256 * kGiB), 8 * kGiB);
+  EXPECT_EQ(default_memory_budget(64, 2 * kGiB), 512 * kMiB);
 }
 
 }  // namespace
