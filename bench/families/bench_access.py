@@ -190,7 +190,7 @@ class Round:
         for tls in (0, 1):
             (directory / str(tls)).mkdir()
             broker = servers.Broker(directory / str(tls), 32,
-                                    settings={"kafka.max_connections": max(self.sizes.clients, 10_000)})
+                                    settings={"kafka.max_connections": max(2 * self.sizes.clients, 10_000)})
             clients = servers.start_load("bench_crowd", broker.native_port, clients=self.sizes.clients, tls=tls,
                                          hello=hello_file(directory, guard(broker)))
             self.figures[f"reconnect {tls}"].add(0, json.loads(clients.stdout.readline())["seconds"])

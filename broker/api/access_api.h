@@ -170,7 +170,7 @@ class AccessApi {
   /// In bytes a second; nullopt: the caller has no limit.
   std::optional<double> rate_of(const Caller& caller, Traffic traffic) const {
     if (!caller.login.budget || view_.limits().empty()) return std::nullopt;
-    const RateLimits limits = view_.limits_of(caller.login.user);
+    const UserLimits limits = view_.limits_of(caller.login.user);
     return traffic == Traffic::produce ? limits.produce : limits.fetch;
   }
 

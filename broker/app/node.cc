@@ -251,7 +251,7 @@ Result<void> Node::open_threads(bool new_directory) {
   if (auto opened = open_metrics(); !opened) return opened;
 
   auto producers = make_producer_budget(settings_.max_producers);
-  auto connections = std::make_shared<ConnectionLimit>(settings_.kafka_max_connections);
+  auto connections = std::make_shared<ConnectionLimit>(settings_.kafka_max_connections, certificates_);
   auto unspilled = std::make_shared<UnspilledTotal>();
   auto made = on_every_shard([&](Thread& thread) -> Result<void> {
     auto disk = open_disk(settings_.io_engine, warmer_);

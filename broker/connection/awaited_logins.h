@@ -37,6 +37,7 @@ class AwaitedLogins {
   void add(Connection& connection);
   void remove(Connection& connection);
   bool paused() const { return paused_; }
+  ConnectionLimit& limit() const { return *limit_; }
 
  private:
   struct Entry {

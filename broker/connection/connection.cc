@@ -74,6 +74,7 @@ void Connection::close() {
   if (pause_timer_ != 0) clock_.cancel(pause_timer_);
   if (awaits_login_ && logins_ != nullptr) logins_->remove(*this);
   logins_ = nullptr;
+  leave_place();
   memory_->leave(*this);
   memory_->holds(*this, {});
   waiting_.reset();
@@ -89,6 +90,17 @@ void Connection::await_login() {
 
 void Connection::logged_in() {
   if (std::exchange(awaits_login_, false) && logins_ != nullptr) logins_->remove(*this);
+}
+
+Result<void> Connection::take_place(const PlaceClaim& claim) {
+  if (logins_ == nullptr || place_) return {};
+  auto taken = logins_->limit().take_place(claim, encrypted());
+  if (!taken) {
+    ++stats_.connections_refused;
+    return fail(taken.error());
+  }
+  place_ = std::move(*taken);
+  return {};
 }
 
 /// Bytes that get no answer don't count. Otherwise a client could keep its place by sending one now and then.

@@ -30,6 +30,7 @@ namespace sluice::broker {
 class AwaitedLogins;
 class TlsServer;
 struct Caller;
+struct PlaceClaim;
 
 struct ConnectionLimits {
   Nanos idle_timeout = std::chrono::minutes(10);   ///< without requests under way, or with output that is not taken
@@ -143,6 +144,9 @@ class Connection : public ConnectionMemory::Account, public std::enable_shared_f
   void await_login();
   /// Ends await_login(). Does nothing if no login is awaited.
   void logged_in();
+  /// Counts the connection for its user until it closes, or until leave_place(). Errors: busy; the login must fail then.
+  Result<void> take_place(const PlaceClaim& claim);
+  void leave_place() { place_.reset(); }
   /// Starts no frame and reads nothing for `time`, or until an earlier pause ends, whichever is later.
   /// Output is still written.
   void pause_reading(Nanos time);
@@ -196,6 +200,7 @@ class Connection : public ConnectionMemory::Account, public std::enable_shared_f
   std::unique_ptr<Stream> stream_;
   std::shared_ptr<TlsServer> tls_;  // set until the first bytes have come
   AwaitedLogins* logins_ = nullptr;
+  std::shared_ptr<const void> place_;  // among those of its user
   Clock& clock_;
   const std::shared_ptr<ConnectionMemory> memory_;
   UniqueFunction<void(Connection&)> on_closed_;

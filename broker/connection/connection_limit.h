@@ -7,10 +7,15 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
+#include <utility>
 
+#include "broker/connection/user_places.h"
 #include "protocol/base/check.h"
 
 namespace sluice::broker {
+
+class TlsNode;
 
 /// The node's places for connections that have not logged in. AwaitedLogins has the rules.
 struct LoginPlaces {
@@ -23,8 +28,8 @@ struct LoginPlaces {
 
 class ConnectionLimit {
  public:
-  explicit ConnectionLimit(std::size_t max_connections)
-      : max_(max_connections), logins_{std::max<std::size_t>(max_connections / 16, 16)} {}
+  explicit ConnectionLimit(std::size_t max_connections, std::shared_ptr<const TlsNode> tls = nullptr)
+      : max_(max_connections), logins_{std::max<std::size_t>(max_connections / 16, 16)}, tls_(std::move(tls)) {}
 
   /// Takes a place. Returns false if there is none.
   bool enter() {
@@ -36,11 +41,16 @@ class ConnectionLimit {
   std::size_t used() const { return used_.load(std::memory_order_relaxed); }
   std::size_t max() const { return max_; }
   LoginPlaces& logins() { return logins_; }
+  /// Counts a connection that has entered for its user. Errors: busy.
+  Result<UserPlaces::Place> take_place(const PlaceClaim& claim, bool encrypted);
+  const UserPlaces& users() const { return *users_; }
 
  private:
   const std::size_t max_;
   std::atomic<std::size_t> used_{0};
   LoginPlaces logins_;
+  const std::shared_ptr<const TlsNode> tls_;
+  const std::shared_ptr<UserPlaces> users_ = std::make_shared<UserPlaces>();
 };
 
 }  // namespace sluice::broker

@@ -11,6 +11,12 @@
 
 namespace sluice::broker {
 
+/// For Connection::take_place(). The login is that of a user.
+inline PlaceClaim place_claim_of(const AuthView& view, const Login& login) {
+  return {login.user, view.limits_of(login.user).connections,
+          view.access_of(login).allows({Resource::cluster, Operation::alter}, kClusterName)};
+}
+
 /// `Session::review_login()` returns false if it has ended the connection.
 template <class Session>
 class LoginReview {

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "broker/connection/login_review.h"
 #include "broker/kafka/session.h"
 #include "protocol/kafka/sasl_authenticate.h"
 #include "protocol/kafka/sasl_handshake.h"
@@ -97,6 +98,7 @@ void KafkaSession::begin_login(KafkaCall& call, std::string_view mechanism) {
   } else {
     sasl_ = std::make_unique<Sasl>(Sasl{.mechanism = *chosen, .bare = call.version() == 0});
     if (caller_->login.is_user()) {
+      leave_place();
       take_login({});
       if (view.policy().login) require_login();
     }
@@ -121,6 +123,10 @@ Result<SaslExchange::Step> KafkaSession::take_login_message(std::string_view mes
     log_failure(LogLevel::info, "its new token has another issuer, subject or role, so it has to connect again");
     return fail(Errc::not_ready, std::string(kLoginFailed));
   }
+  if (const auto placed = take_place(place_claim_of(access().view(), *step->login)); !placed) {
+    log_failure(LogLevel::warn, placed.error().message);
+    return fail(Errc::not_ready, placed.error().message);
+  }
   take_login(*step->login);
   return step;
 }
@@ -128,6 +134,8 @@ Result<SaslExchange::Step> KafkaSession::take_login_message(std::string_view mes
 void KafkaSession::secured() {
   auto login = access().log_in_by_certificate(peer_certificates(), peer());
   if (!login) return;
+  if (const auto placed = take_place(place_claim_of(access().view(), *login)); !placed)
+    return Connection::refuse(placed.error().message);
   caller_ = caller_named(nullptr, {}, peer(), while_open());
   take_login(std::move(*login));
 }

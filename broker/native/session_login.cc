@@ -2,6 +2,7 @@
 // disabled or the credential ends. RENEW_LOGIN brings a new token. The user's limits slow the connection down.
 #include <fmt/core.h>
 
+#include "broker/connection/login_review.h"
 #include "broker/native/session.h"
 #include "protocol/native/auth.pb.h"
 #include "protocol/sasl/secret.h"
@@ -65,6 +66,11 @@ bool NativeSession::log_in(std::uint32_t id, const native::pb::Hello& hello) {
         "{}: {}", objection,
         peer_certificates().empty() ? kUseTheLine
                                     : "the certificate is no login; `sluice auth issuer test < CERTIFICATE` says why"));
+  if (caller.login.is_user())
+    if (const auto placed = take_place(place_claim_of(access().view(), caller.login)); !placed) {
+      give_up(id, native::ErrorCode::busy, placed.error().message);
+      return false;
+    }
   software_ = hello.client_software();
   logged_in();
   take_login(std::move(caller), hello.credential().empty() ? "the certificate has expired" : kTokenExpired);

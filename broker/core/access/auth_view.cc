@@ -130,14 +130,11 @@ const std::set<std::string>& AuthView::administrators() const {
   return *administrators_;
 }
 
-RateLimits AuthView::limits_of(std::string_view user) const {
-  RateLimits limits;
-  for (const std::string_view name : {kEveryName, user})
-    if (const RateLimits* const set = value_named(limits_, name)) {
-      if (set->produce) limits.produce = set->produce;
-      if (set->fetch) limits.fetch = set->fetch;
-    }
-  return limits;
+UserLimits AuthView::limits_of(std::string_view user) const {
+  const UserLimits *const own = value_named(limits_, user), *const defaults = value_named(limits_, kEveryName);
+  const UserLimits limits = own ? *own : UserLimits();
+  if (defaults == nullptr) return limits;
+  return limits.completed_by(*defaults, defaults->has_amounts() && roles_of(user).contains(std::string(kAdminRole)));
 }
 
 void AuthView::add_rule_set(std::string_view principal, std::vector<std::shared_ptr<const RuleSet>>& into) const {

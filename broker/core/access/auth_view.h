@@ -58,9 +58,9 @@ class AuthView {
   /// The users with the role admin, or with a rule that allows Alter on the cluster. Disabled ones count, too.
   const std::set<std::string>& administrators() const;
   /// By user, or kEveryName.
-  const ByName<RateLimits>& limits() const { return limits_; }
+  const ByName<UserLimits>& limits() const { return limits_; }
   /// The user's own limits, completed by the default.
-  RateLimits limits_of(std::string_view user) const;
+  UserLimits limits_of(std::string_view user) const;
   /// By their ids.
   const ByName<SigningKey>& signing_keys() const { return signing_keys_; }
   const ByName<SealedKey>& sealed_keys() const { return sealed_keys_; }
@@ -121,7 +121,7 @@ class AuthView {
   std::unordered_multimap<std::string, std::pair<std::string, std::size_t>> by_hash_;
   ByName<Rule> rules_;
   ByName<std::set<std::string>> rule_keys_, roles_;  ///< by principal, and by user
-  ByName<RateLimits> limits_;
+  ByName<UserLimits> limits_;
   ByName<SigningKey> signing_keys_;
   ByName<SealedKey> sealed_keys_;
   MeshCas mesh_;

@@ -111,16 +111,31 @@ base::Result<Rule> decode_rule(std::string_view value) {
   return fields.result(std::move(rule), "a rule", check_rule);
 }
 
-std::string encode_row(const RateLimits& limits) {
+UserLimits UserLimits::completed_by(const UserLimits& defaults, bool is_administrator) const {
+  UserLimits all = *this;
+  if (!produce) all.produce = defaults.produce;
+  if (!fetch) all.fetch = defaults.fetch;
+  for (const AmountLimit& amount : kAmountLimits)
+    if (!is_administrator && !(all.*amount.value)) all.*amount.value = defaults.*amount.value;
+  return all;
+}
+
+std::string encode_row(const UserLimits& limits) {
   AuthJson json = AuthJson::object();
   if (limits.produce) json["producer_byte_rate"] = *limits.produce;
   if (limits.fetch) json["consumer_byte_rate"] = *limits.fetch;
+  for (const AmountLimit& amount : kAmountLimits)
+    if (const auto most = limits.*amount.value) json[amount.member] = *most;
   return dump_auth(json);
 }
 
-base::Result<RateLimits> decode_limits(std::string_view value) {
+base::Result<UserLimits> decode_limits(std::string_view value) {
   AuthFields fields(value);
-  const RateLimits limits{fields.rate("producer_byte_rate"), fields.rate("consumer_byte_rate")};
+  UserLimits limits{fields.rate("producer_byte_rate"), fields.rate("consumer_byte_rate")};
+  for (const AmountLimit& amount : kAmountLimits) {
+    limits.*amount.value = fields.number(fields.row, amount.member);
+    fields.require(limits.*amount.value != 0, amount.member);
+  }
   return fields.result(limits, "a limit");
 }
 

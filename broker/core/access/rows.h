@@ -5,7 +5,7 @@
 //   secret/user/NAME/N   Secret; N is 1 or 2
 //   role/ROLE/NAME       {}: the user NAME has the role
 //   rule/HASH            Rule
-//   limit/NAME           RateLimits; the NAME * stands for all users without a limit of their own
+//   limit/NAME           UserLimits; the NAME * stands for all users without a limit of their own
 //   key/KID              SigningKey
 //   secret/key/KID       SealedKey
 //
@@ -94,11 +94,23 @@ struct Rule {
   friend auto operator<=>(const Rule&, const Rule&) = default;
 };
 
-/// In bytes a second.
-struct RateLimits {
-  std::optional<double> produce = {}, fetch = {};
-  friend bool operator==(const RateLimits&, const RateLimits&) = default;
+struct UserLimits {
+  std::optional<double> produce = {}, fetch = {};  ///< bytes a second
+  std::optional<std::int64_t> connections = {};    ///< on each node
+  friend bool operator==(const UserLimits&, const UserLimits&) = default;
+  bool has_amounts() const { return *this != UserLimits{produce, fetch}; }
+  /// Takes each missing limit from `defaults`. Administrators take only the rates, so that a default can't lock them out.
+  UserLimits completed_by(const UserLimits& defaults, bool is_administrator) const;
 };
+
+/// A limit on an amount that a user holds, as opposed to a rate.
+struct AmountLimit {
+  std::optional<std::int64_t> UserLimits::* value;
+  const char* member;     ///< in rows and in JSON
+  std::string_view word;  ///< in flags and files
+};
+inline constexpr AmountLimit kLimitOfConnections{&UserLimits::connections, "connections", "connections"};
+inline constexpr std::array kAmountLimits = {kLimitOfConnections};
 
 struct SigningKey {
   std::string x, y;  ///< the public point on P-256, as bytes
@@ -156,7 +168,7 @@ std::string encode_row(const Policy& policy);
 std::string encode_row(const User& user);
 std::string encode_row(const Secret& secret);
 std::string encode_row(const Rule& rule);
-std::string encode_row(const RateLimits& limits);
+std::string encode_row(const UserLimits& limits);
 std::string encode_row(const SigningKey& key);
 std::string encode_row(const SealedKey& key);
 
@@ -165,7 +177,7 @@ base::Result<Policy> decode_policy(std::string_view value);
 base::Result<User> decode_user(std::string_view value);
 base::Result<Secret> decode_secret(std::string_view value);
 base::Result<Rule> decode_rule(std::string_view value);
-base::Result<RateLimits> decode_limits(std::string_view value);
+base::Result<UserLimits> decode_limits(std::string_view value);
 base::Result<SigningKey> decode_signing_key(std::string_view value);
 base::Result<SealedKey> decode_sealed_key(std::string_view value);
 

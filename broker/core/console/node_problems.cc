@@ -292,6 +292,12 @@ struct Finder {
           "give the broker more memory: TLS connections may use an eighth of it");
   }
 
+  void users() {
+    for (Problem& problem : found)
+      if (problem.code.ends_with("connections_nearly_used_up")) name_most_connected(node.users, problem);
+    for (const Problem& one : problems_of_users(node.users)) add(one.severity, one.code, one.text, one.advice);
+  }
+
   void certificate_faults() {
     const CertificateFaults& faults = node.tls.faults;
     const bool own = node.tls.cert_file.empty();
@@ -385,6 +391,7 @@ std::vector<Problem> find_problems(const NodeFacts& node) {
   finder.memory();
   finder.clients();
   finder.tls();
+  finder.users();
   finder.certificate_faults();
   finder.certificate_expiry();
   finder.services();

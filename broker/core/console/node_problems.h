@@ -12,6 +12,7 @@
 #include "broker/core/console/certificate_faults.h"
 #include "broker/core/console/issuer_state.h"
 #include "broker/core/console/problem.h"
+#include "broker/core/console/user_problems.h"
 #include "broker/core/registry/policy_row.h"
 #include "broker/core/registry/rollout.h"
 #include "protocol/base/clock.h"
@@ -73,6 +74,7 @@ struct NodeFacts {
   Tls tls;
   Services services;
   std::vector<IssuerState> issuers;
+  UserAmounts users;
 };
 
 std::vector<Problem> find_problems(const NodeFacts& node);

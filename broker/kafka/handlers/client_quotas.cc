@@ -43,7 +43,7 @@ bool quota_filter_matches(const kafka::DescribeClientQuotasRequest& request, std
   return component.match_type != kMatchDefault && component.match.value_or(user) == user;
 }
 
-kafka::DescribedQuotas described_quotas(const std::string& user, const RateLimits& limits) {
+kafka::DescribedQuotas described_quotas(const std::string& user, const UserLimits& limits) {
   kafka::DescribedQuotas described;
   described.entity.push_back({std::string(kUserEntity), user == kEveryName ? std::nullopt : std::optional(user)});
   if (limits.produce) described.values.push_back({std::string(kProduceRateKey), *limits.produce});
@@ -61,7 +61,7 @@ Result<std::string_view> limited_user(const std::vector<kafka::QuotaEntity>& ent
   return check_user_name(*name).map([&] { return std::string_view(*name); });
 }
 
-Result<RateLimits> changed_limits(RateLimits limits, const std::vector<kafka::QuotaChange>& changes) {
+Result<UserLimits> changed_limits(UserLimits limits, const std::vector<kafka::QuotaChange>& changes) {
   std::set<std::string_view> keys;
   for (const kafka::QuotaChange& change : changes) {
     const bool is_known = change.key == kProduceRateKey || change.key == kFetchRateKey;
@@ -94,13 +94,13 @@ struct QuotaChanges {
     if (!user) return refused_with(kInvalid, user.error().message);
     if (mentions.at(*user) > 1) return refused_with(kInvalid, "the request names the same entity twice");
     const auto found = view.limits().find(*user);
-    const RateLimits before = found == view.limits().end() ? RateLimits{} : found->second;
+    const UserLimits before = found == view.limits().end() ? UserLimits{} : found->second;
     const auto limits = changed_limits(before, entry.ops);
     if (!limits) return refused_with(kInvalid, limits.error().message);
     if (*limits == before) return {};
     const std::string key = limit_key(*user);
     return std::vector<RowChange>{
-        {key, *limits == RateLimits{} ? std::nullopt : std::optional(encode_row(*limits)), view.revision_of(key)}};
+        {key, *limits == UserLimits{} ? std::nullopt : std::optional(encode_row(*limits)), view.revision_of(key)}};
   }
 
   void reply(KafkaCall& call, const std::vector<Refusal>& outcomes) const {
@@ -125,7 +125,7 @@ void handle_describe_client_quotas(CallPtr call) {
   if (call->offloaded(auth_view_of(*call).limits().size())) return;
   response.entries.emplace();
   for (const auto& [user, limits] : auth_view_of(*call).limits())
-    if (limits != RateLimits{} && quota_filter_matches(*request, user))
+    if ((limits.produce || limits.fetch) && quota_filter_matches(*request, user))
       response.entries->push_back(described_quotas(user, limits));
   call->reply(response);
 }

@@ -20,6 +20,16 @@ bool stores_issuer(const WriteTableCommand& command) {
       command.writes, [](const TableWrite& one) { return one.value && one.key.starts_with(auth_key::kIssuers); });
 }
 
+/// Only for the check. Older releases read these rows, but their nodes would not keep a user within the amounts.
+constexpr StoredFormats kAmountLimitFormats{StoredKind::auth, kLevelOfUserLimits};
+
+bool stores_amount_limit(const WriteTableCommand& command) {
+  return std::ranges::any_of(command.writes, [](const TableWrite& one) {
+    return one.value && one.key.starts_with(auth_key::kLimits) &&
+           decode_limits(*one.value).value_or(UserLimits()).has_amounts();
+  });
+}
+
 bool names_policy(const WriteTableCommand& command) {
   return command.table == kDiscoveryTable &&
          std::ranges::any_of(command.writes, [](const TableWrite& one) { return one.key.starts_with(kPolicyKeys); });
@@ -95,6 +105,11 @@ void PlatformService::send_auth_writes() {
         revision = fail(sound.error());
     if (revision && stores_issuer(write.command))
       if (auto allowed = check_formats(context_, kIssuerFormats, Errc::unsupported, kOutsideIssuers); !allowed)
+        revision = fail(allowed.error());
+    if (revision && stores_amount_limit(write.command))
+      if (auto allowed =
+              check_formats(context_, kAmountLimitFormats, Errc::unsupported, "limits of users other than rates");
+          !allowed)
         revision = fail(allowed.error());
     if (!revision || write.validate_only) {
       write.done(std::move(revision));

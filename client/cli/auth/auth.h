@@ -60,7 +60,11 @@ inline constexpr double kMostRate = 0x1p50;
 bool parse_rate(std::string_view text, std::optional<double>& rate);
 /// `10.0 MiB/s`, or `none`.
 std::string rate_text(std::optional<double> bytes_a_second);
-nlohmann::ordered_json limits_json(const broker::RateLimits& limits);
+/// Reads a whole number from 1 on, or `none`, into `limits`. Returns whether the text is one of these.
+bool parse_amount(std::string_view text, const broker::AmountLimit& amount, broker::UserLimits& limits);
+/// `produce 1.0 MiB/s, fetch none, connections 50`. It marks the limits that are not among `own` as defaults.
+std::string limits_line(const broker::UserLimits& limits, const broker::UserLimits& own);
+nlohmann::ordered_json limits_json(const broker::UserLimits& limits);
 /// Separates the words by commas.
 std::string listed(const std::vector<std::string>& words);
 

@@ -1,6 +1,8 @@
-// `sluice auth limit`: the rates at which users may produce and fetch.
+// `sluice auth limit`: the rates at which users may produce and fetch, and the amounts that they may hold.
 #include <fmt/core.h>
 
+#include <algorithm>
+#include <array>
 #include <charconv>
 #include <cmath>
 #include <memory>
@@ -16,9 +18,26 @@ namespace {
 
 struct LimitOptions {
   std::optional<std::string> who, produce, fetch;
+  std::array<std::optional<std::string>, broker::kAmountLimits.size()> amounts;
   std::string output = "table";
   bool remove = false, dry_run = false;
 };
+
+std::string limited_amount_text(const broker::UserLimits& limits, const broker::AmountLimit& amount) {
+  const auto most = limits.*amount.value;
+  if (!most) return "none";
+  return std::to_string(*most);
+}
+
+/// Changes the limits that the flags name. Returns the first flag with a wrong value, or nothing.
+std::string_view take_limit_flags(const LimitOptions& given, broker::UserLimits& limits) {
+  if (given.produce && !parse_rate(*given.produce, limits.produce)) return "produce";
+  if (given.fetch && !parse_rate(*given.fetch, limits.fetch)) return "fetch";
+  for (std::size_t nth = 0; nth < given.amounts.size(); ++nth)
+    if (given.amounts[nth] && !parse_amount(*given.amounts[nth], broker::kAmountLimits[nth], limits))
+      return broker::kAmountLimits[nth].word;
+  return {};
+}
 
 int list_limits(Session& session, const LimitOptions& given, const std::optional<std::string>& only) {
   const auto auth = open_auth(session);
@@ -32,41 +51,44 @@ int list_limits(Session& session, const LimitOptions& given, const std::optional
     all.push_back({{"user", name}});
     all.back().update(limits_json(limits));
     lines.push_back({name, rate_text(limits.produce), rate_text(limits.fetch)});
+    for (const auto& amount : broker::kAmountLimits) lines.back().push_back(limited_amount_text(limits, amount));
   }
   if (given.output == "json") return session.print(config_json(all));
   if (!lines.empty())
-    return session.print(
-        table({{"USER"}, {"PRODUCE", true}, {"FETCH", true}}, std::move(lines), session.terminal.colour_out));
+    return session.print(table({{"USER"}, {"PRODUCE", true}, {"FETCH", true}, {"CONNECTIONS", true}}, std::move(lines),
+                               session.terminal.colour_out));
   if (session.terminal.err) session.note("there is no limit; `sluice auth limit NAME --produce 10MiB` sets one");
   return kDone;
 }
 
-int limit_rates(Session& session, const LimitOptions& given) {
+int limit_user(Session& session, const LimitOptions& given) {
   std::optional<std::string> name;
   if (given.who == broker::kEveryName || given.who == broker::kEveryUser)
     name = broker::kEveryName;
   else if (given.who)
     name = user_named(session, *given.who);
   if (given.who && !name) return kUsage;
-  const bool sets = given.produce || given.fetch;
+  const bool sets = given.produce || given.fetch || given.amounts != decltype(given.amounts)();
   if (!sets && !given.remove) return list_limits(session, given, name);
   if (!name) return session.misused("no user is named", "name one, or '*' for each user without a limit of its own");
   if (sets && given.remove)
-    return session.misused("--remove removes both limits", "write --produce none to remove only one");
-  broker::RateLimits wanted, limits;
-  if (!parse_rate(given.produce.value_or("none"), wanted.produce) ||
-      !parse_rate(given.fetch.value_or("none"), wanted.fetch))
+    return session.misused("--remove removes all limits", "write --produce none to remove only one");
+  broker::UserLimits limits;
+  const std::string_view wrong = take_limit_flags(given, limits);
+  if (wrong == "produce" || wrong == "fetch")
     return session.misused("a rate is a number of bytes a second from 1 on, or none",
                            "for example 500KiB, 10MiB or 1.5GB");
+  if (!wrong.empty())
+    return session.misused(fmt::format("--{} takes a whole number from 1 on, or none", wrong),
+                           "for example --connections 500");
   const auto auth = open_auth(session);
   if (!auth) return kFailed;
   bool unknown = false;
   const auto plan = [&](const AuthRows& rows) -> Result<AuthWrites> {
     unknown = *name != broker::kEveryName && !rows.users.contains(*name);
-    limits = rows.limits.contains(*name) && !given.remove ? rows.limits.at(*name) : broker::RateLimits();
-    if (given.produce) limits.produce = wanted.produce;
-    if (given.fetch) limits.fetch = wanted.fetch;
-    const bool stays = limits.produce || limits.fetch;
+    limits = rows.limits.contains(*name) && !given.remove ? rows.limits.at(*name) : broker::UserLimits();
+    take_limit_flags(given, limits);
+    const bool stays = limits != broker::UserLimits();
     return AuthWrites{
         rows.write(broker::limit_key(*name), stays ? std::optional(broker::encode_row(limits)) : std::nullopt)};
   };
@@ -74,8 +96,7 @@ int limit_rates(Session& session, const LimitOptions& given) {
   if (!written) return complain_of_auth(session, "cannot change the limits", written.error());
   if (unknown) session.note(fmt::format("warning: there is no user '{}'", *name));
   return report_change(session, given.dry_run,
-                       fmt::format("the limits of '{}' are: produce {}, fetch {}", *name, rate_text(limits.produce),
-                                   rate_text(limits.fetch)));
+                       fmt::format("the limits of '{}' are: {}", *name, limits_line(limits, limits)));
 }
 
 }  // namespace
@@ -101,11 +122,33 @@ std::string rate_text(std::optional<double> bytes_a_second) {
                         : "none";
 }
 
-nlohmann::ordered_json limits_json(const broker::RateLimits& limits) {
+bool parse_amount(std::string_view text, const broker::AmountLimit& amount, broker::UserLimits& limits) {
+  std::optional<double> number;
+  if (text.ends_with("/s") || !parse_rate(text, number)) return false;
+  limits.*amount.value = number ? std::optional(static_cast<std::int64_t>(*number)) : std::nullopt;
+  return !number || text.find_first_not_of("0123456789") == std::string_view::npos;
+}
+
+std::string limits_line(const broker::UserLimits& limits, const broker::UserLimits& own) {
+  const auto origin = [&](auto member) { return limits.*member && !(own.*member) ? " (default)" : ""; };
+  std::string text =
+      fmt::format("produce {}{}, fetch {}{}", rate_text(limits.produce), origin(&broker::UserLimits::produce),
+                  rate_text(limits.fetch), origin(&broker::UserLimits::fetch));
+  for (const auto& amount : broker::kAmountLimits)
+    if (limits.*amount.value)
+      text += fmt::format(", {} {}{}", amount.word, limited_amount_text(limits, amount), origin(amount.value));
+  return text;
+}
+
+nlohmann::ordered_json limits_json(const broker::UserLimits& limits) {
   const auto rate = [](std::optional<double> value) {
     return value ? nlohmann::ordered_json(*value) : nlohmann::ordered_json();
   };
-  return {{"produce_bytes_a_second", rate(limits.produce)}, {"fetch_bytes_a_second", rate(limits.fetch)}};
+  nlohmann::ordered_json told{{"produce_bytes_a_second", rate(limits.produce)},
+                              {"fetch_bytes_a_second", rate(limits.fetch)}};
+  for (const auto& amount : broker::kAmountLimits)
+    if (const auto most = limits.*amount.value) told[amount.member] = *most;
+  return told;
 }
 
 Command auth_limit_verb(Session& session) {
@@ -113,21 +156,23 @@ Command auth_limit_verb(Session& session) {
   Command verb;
   verb.name = "limit";
   verb.also = {"limits"};
-  verb.summary = "limit the rates at which a user produces and fetches, or list the limits";
+  verb.summary = "limit what a user may take of the broker, or list the limits";
   verb.details = {
-      "All connections of a user share its limit. The broker slows down a client that is too fast; the client gets no "
-      "error. These are Kafka's quotas producer_byte_rate and consumer_byte_rate."};
+      "All connections of a user share its rates. The broker slows down a client that is too fast; the client gets no "
+      "error. These are Kafka's quotas producer_byte_rate and consumer_byte_rate.",
+      "Beyond another limit, the broker refuses the client. Administrators take only their rates from '*'."};
   verb.arguments = {
       {"NAME", "the user, or '*' for each user without a limit of its own", &given->who, false, Completes::users}};
   verb.flags = {{"--produce", "RATE", "bytes a second, such as 10MiB; none removes the limit", &given->produce},
                 {"--fetch", "RATE", "the same for reading", &given->fetch},
-                {"--remove", "", "remove both limits", &given->remove},
+                {"--connections", "N", "connections to each node", &given->amounts[0]},
+                {"--remove", "", "remove all the user's limits", &given->remove},
                 auth_dry_run_flag(given->dry_run),
                 output_flag(given->output)};
   verb.examples = {{"sluice auth limit shop --produce 10MiB --fetch 50MiB", "a noisy neighbour"},
                    {"sluice auth limit '*' --produce 5MiB", "the default for all users"},
                    {"sluice auth limit", "list them"}};
-  verb.run = [given, &session] { return limit_rates(session, *given); };
+  verb.run = [given, &session] { return limit_user(session, *given); };
   return verb;
 }
 

@@ -36,7 +36,7 @@ struct AuthRows {
   std::map<std::string, broker::User> users;
   std::map<std::string, std::vector<Secret>> secrets;    ///< by user
   std::map<std::string, std::set<std::string>> members;  ///< by role
-  std::map<std::string, broker::RateLimits> limits;      ///< by user, or *
+  std::map<std::string, broker::UserLimits> limits;      ///< by user, or *
   Rules rules;
   std::map<std::string, broker::Issuer> issuers;
   std::map<std::string, broker::IssuerKeys> issuer_keys;

@@ -81,14 +81,12 @@ int show_user(Session& session, const UserOptions& given) {
   if (!rows || !rows->users.contains(*name))
     return complain_of_auth(session, "cannot show the user", rows ? no_such_user(*name) : rows.error());
   const Rules rules = rules_applying_to(*rows, std::string(broker::kUserPrefix) + *name);
-  broker::RateLimits limits;
-  for (const std::string& whose : {std::string(broker::kEveryName), *name}) {
-    const auto found = rows->limits.find(whose);
-    if (found != rows->limits.end() && found->second.produce) limits.produce = found->second.produce;
-    if (found != rows->limits.end() && found->second.fetch) limits.fetch = found->second.fetch;
-  }
-  const broker::RateLimits own = rows->limits.contains(*name) ? rows->limits.at(*name) : broker::RateLimits();
-  const bool usual_produce = limits.produce && !own.produce, usual_fetch = limits.fetch && !own.fetch;
+  const auto limits_named = [&](const std::string& whose) {
+    return rows->limits.contains(whose) ? rows->limits.at(whose) : broker::UserLimits();
+  };
+  const broker::UserLimits own = limits_named(*name);
+  const broker::UserLimits limits = own.completed_by(limits_named(std::string(broker::kEveryName)),
+                                                     rows->has(broker::role_key(broker::kAdminRole, *name)));
   if (given.output == "json") {
     nlohmann::ordered_json told = user_json(*rows, *name);
     told["limits"] = limits_json(limits);
@@ -101,11 +99,9 @@ int show_user(Session& session, const UserOptions& given) {
   }
   const broker::User& user = rows->users.at(*name);
   const std::string roles = listed(rows->roles_of(*name));
-  std::string text = fmt::format(
-      "user     {}\nstate    {}\ncreated  {}\nroles    {}\nsecrets  {}\nlimits   produce {}, fetch {}\n", *name,
-      user.enabled ? "enabled" : "disabled", moment_text(user.created_ms), roles.empty() ? "none" : roles,
-      secrets_text(*rows, *name), rate_text(limits.produce) + (usual_produce ? " (default)" : ""),
-      rate_text(limits.fetch) + (usual_fetch ? " (default)" : ""));
+  std::string text = fmt::format("user     {}\nstate    {}\ncreated  {}\nroles    {}\nsecrets  {}\nlimits   {}\n",
+                                 *name, user.enabled ? "enabled" : "disabled", moment_text(user.created_ms),
+                                 roles.empty() ? "none" : roles, secrets_text(*rows, *name), limits_line(limits, own));
   for (const AuthRows::Link& link : rows->links)
     if (link.user == *name) text += fmt::format("link     {} {}\n", link.issuer, link.subject);
   if (!user.comment.empty()) text += fmt::format("comment  {}\n", visible(user.comment));

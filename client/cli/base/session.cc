@@ -63,6 +63,9 @@ std::string advice_for(const Error& error) {
   if (error.code == ErrorCode::io_error && error.message.find(" stopped serving ") != std::string::npos)
     return "`sluice status` says whether the partition can be repaired; `sluice topic trim TOPIC --damaged --dry-run` "
            "lists the lost records";
+  if (error.message.find("`sluice auth limit`") != std::string::npos ||
+      error.message.find(" kept for other users") != std::string::npos)
+    return "free some of your user's share, or ask an administrator for a larger one";
   switch (error.code) {
     case ErrorCode::unknown_topic: return "`sluice topic list` shows the topics; `sluice topic create NAME` makes one";
     case ErrorCode::topic_exists: return "`sluice topic describe NAME` shows it, `sluice topic alter NAME` changes it";

@@ -305,7 +305,7 @@ class QuotaHandlers : public AccessHandlers {
 TEST_F(QuotaHandlers, RatesOfUsersAndOfTheDefaultAreSetDescribedAndRemoved) {
   EXPECT_EQ(alter({rate_of("anna", {"producer_byte_rate", 10}), rate_of({}, {"consumer_byte_rate", 20})}),
             Codes(2, ErrorCode::none));
-  EXPECT_EQ(view().limits_of("anna"), (RateLimits{10, 20}));
+  EXPECT_EQ(view().limits_of("anna"), (UserLimits{10, 20}));
   alter({rate_of("anna", {"consumer_byte_rate", 30})});
   EXPECT_EQ(alter({rate_of("bob", {"consumer_byte_rate", 40})}, true), Codes{ErrorCode::none});
   EXPECT_EQ(described({}), "default c20;anna p10 c30;");

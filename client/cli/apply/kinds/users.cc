@@ -1,6 +1,7 @@
 // The section `users`. Invariant: it never reads, makes or ends a secret, except by deleting its user.
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <cmath>
 
 #include "client/cli/apply/kinds.h"
@@ -20,7 +21,7 @@ struct WantedUser {
   std::optional<bool> enabled = {};
   std::string comment = {};
   Names roles = {};
-  broker::RateLimits limits = {};
+  broker::UserLimits limits = {};
   Rules rules = {};
 };
 
@@ -33,20 +34,27 @@ bool never_has_account(const std::string& name) {
 }
 
 /// Kafka's tools can store rates that the flags round. Empty: there is no limit.
-std::string limits_text(const broker::RateLimits& limits) {
+std::string limits_text(const broker::UserLimits& limits) {
   Fields fields;
   for (const auto& [key, rate] : {std::pair("produce", limits.produce), std::pair("fetch", limits.fetch)})
     if (rate)
       fields.emplace_back(key, with_units(".bytes", std::to_string(std::llround(std::clamp(*rate, 1.0, kMostRate)))));
+  for (const auto& amount : broker::kAmountLimits)
+    if (const auto most = limits.*amount.value) fields.emplace_back(amount.word, std::to_string(*most));
   return fields.empty() ? "" : map_text(fields);
 }
 
-broker::RateLimits read_limits(const Entry& entry) {
-  broker::RateLimits limits;
+broker::UserLimits read_limits(const Entry& entry) {
+  broker::UserLimits limits;
   if (!entry.is_map()) return entry.wrong("write a map such as {produce: 10MiB, fetch: 50MiB}"), limits;
   for (const Entry& member : entry.members()) {
+    const auto* const amount = std::ranges::find(broker::kAmountLimits, member.key, &broker::AmountLimit::word);
+    if (amount != broker::kAmountLimits.end()) {
+      if (!parse_amount(member.node->text, *amount, limits)) member.wrong("write a whole number from 1 on");
+      continue;
+    }
     if (member.key != "produce" && member.key != "fetch")
-      member.unknown("produce, fetch");
+      member.unknown("produce, fetch, connections");
     else if (!parse_rate(member.node->text, member.key == "produce" ? limits.produce : limits.fetch))
       member.wrong("write a number of bytes a second, such as 500KiB or 10MiB");
   }
@@ -90,8 +98,8 @@ WantedUser read_user(const Entry& entry) {
   return user;
 }
 
-broker::RateLimits limits_of(const Access& access, const std::string& name) {
-  return access.rows.limits.contains(name) ? access.rows.limits.at(name) : broker::RateLimits();
+broker::UserLimits limits_of(const Access& access, const std::string& name) {
+  return access.rows.limits.contains(name) ? access.rows.limits.at(name) : broker::UserLimits();
 }
 
 Names present_users(const Access& access) {
