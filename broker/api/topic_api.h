@@ -30,6 +30,7 @@ struct CreateTopicRequest {
   bool validate_only = false;
   std::vector<std::int64_t> first_offsets = {};  ///< the first offset of each partition; empty: all begin at 0
   RowAttributes attributes = {};  ///< for the history. A listener may give a comment; the broker adds the caller
+  std::string limited_user = {};  ///< the gate sets it to Login::holder() if the caller has a limit on partitions
 };
 struct CreateTopicResult {
   std::optional<Error> error;
@@ -49,6 +50,7 @@ struct GrowTopicRequest {
   std::optional<std::vector<std::vector<std::int32_t>>> assignments;
   bool validate_only = false;
   RowAttributes attributes = {};  ///< as in CreateTopicRequest
+  std::string limited_user = {};  ///< the same
 };
 struct AlterTopicRequest {
   std::string name;

@@ -1,7 +1,9 @@
 """One user can't take all of a node: the reserve of connections, and the amounts of `sluice auth limit`."""
+import wire
 from broker import wait_until
 from logins import LoginTest
 from native_client import NativeError
+from nodes import NodesTest
 
 
 class LimitTest(LoginTest):
@@ -45,3 +47,36 @@ class Connections(LimitTest):
         wait_until(lambda: self.gets_in(shop), "a free place")
         for wrong in ("0", "1.5", "1KiB", "many"):
             self.refused("auth", "limit", "shop", "--connections", wrong, status=2)
+
+
+class Storage(LimitTest):
+    def test_records_are_refused_until_there_is_room(self):
+        secret = self.add("n --own n.>")
+        for words in ("topic create n.a", "topic create n.b", "topic create n.live --set storage=memory", "auth limit * --storage 100KiB"):
+            self.local(words)
+        other = self.kafka().log_in("PLAIN", "other", self.add("other --produce t --consume n.a"))
+        kafka, native = self.kafka().log_in("PLAIN", "n", secret), self.native(secret)
+        for remedy in ("topic trim n.a --before 1 --yes", "topic delete n.a --yes"):
+            self.assertFalse(native.publish("n.a", wire.record_batch([bytes(200_000)])).HasField("error"))
+            wait_until(lambda: kafka.produce("n.b") != 0, "a refusal", pause_s=0.1)
+            self.assertIn("user 'n'", self.problems()["user_storage_used_up"])
+            self.assertIn("its limit is 100", native.publish("n.b", wire.record_batch([b"x"])).error.message)
+            self.assertEqual((other.produce(), kafka.produce("n.live")), (0, 0))
+            self.local(remedy)
+            wait_until(lambda: kafka.produce("n.b") == 0 and "user_storage_used_up" not in self.problems(), "room")
+
+
+class Partitions(NodesTest):
+    def test_the_limit_holds_for_requests_at_all_nodes_together(self):
+        nodes = [self.machine(shards=1), self.join(self.machine(shards=1))]
+        line = self.at(self.node, "auth", "user", "add", "n", "--own", "n.>").lines()[0]
+        self.at(self.node, "auth", "limit", "n", "--partitions", "10")
+        for name in ("n.old", "others"):
+            self.topic(name, "--partitions", "3")
+        lines = [f"{line.split('@')[0]}@127.0.0.1:{node.native_port}?{line.split('?')[1]}" for node in nodes]
+        runs = [self.start("topic", "create", f"n.{nth}", "--partitions", "3", SLUICE_BROKER=lines[nth % 2]) for nth in range(6)]
+        self.assertEqual(sorted(run.wait() for run in runs), [0, 0, 1, 1, 1, 1])
+        for one in lines:
+            self.refused("topic", "alter", "n.old", "--partitions", "5", says=["have 9 partitions and may have 10"], SLUICE_BROKER=one)
+        self.ok("topic", "alter", "n.old", "--partitions", "4", SLUICE_BROKER=line)
+        wait_until(lambda: b"has 10 of its 10 partitions" in self.run_cli("status").out, "the problem")

@@ -91,6 +91,7 @@ class Access {
   bool has_rules_of(const Access& other) const {
     return administrator_ == other.administrator_ && sets_ == other.sets_;
   }
+  std::span<const std::shared_ptr<const RuleSet>> rule_sets() const { return sets_; }
   /// A rule that denies the operation; nullptr: none does.
   const Rule* denying_rule(Right right, std::string_view name) const;
   /// The subject `a.b.c` belongs to the services `a`, `a.b` and `a.b.c`. Returns the one that decides about an operation:

@@ -95,8 +95,9 @@ struct Rule {
 };
 
 struct UserLimits {
-  std::optional<double> produce = {}, fetch = {};  ///< bytes a second
-  std::optional<std::int64_t> connections = {};    ///< on each node
+  std::optional<double> produce = {}, fetch = {};                  ///< bytes a second
+  std::optional<std::int64_t> connections = {};                    ///< on each node
+  std::optional<std::int64_t> partitions = {}, stored_bytes = {};  ///< of its topics (user_topics.h)
   friend bool operator==(const UserLimits&, const UserLimits&) = default;
   bool has_amounts() const { return *this != UserLimits{produce, fetch}; }
   /// Takes each missing limit from `defaults`. Administrators take only the rates, so that a default can't lock them out.
@@ -108,9 +109,12 @@ struct AmountLimit {
   std::optional<std::int64_t> UserLimits::* value;
   const char* member;     ///< in rows and in JSON
   std::string_view word;  ///< in flags and files
+  bool is_bytes = false;
 };
 inline constexpr AmountLimit kLimitOfConnections{&UserLimits::connections, "connections", "connections"};
-inline constexpr std::array kAmountLimits = {kLimitOfConnections};
+inline constexpr AmountLimit kLimitOfPartitions{&UserLimits::partitions, "partitions", "partitions"};
+inline constexpr AmountLimit kLimitOfStorage{&UserLimits::stored_bytes, "storage_bytes", "storage", true};
+inline constexpr std::array kAmountLimits = {kLimitOfConnections, kLimitOfPartitions, kLimitOfStorage};
 
 struct SigningKey {
   std::string x, y;  ///< the public point on P-256, as bytes

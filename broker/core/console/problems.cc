@@ -47,6 +47,8 @@ constexpr std::array kKnownProblems = {
     KnownProblem{"partitions_nearly_used_up", "topics", false, true},
     KnownProblem{"telemetry_budget_used_up", "topics", false, true},
     KnownProblem{"issuer_unreachable", "access", false, true},
+    KnownProblem{"user_partitions_used_up", "topics", false, true},
+    KnownProblem{"user_storage_used_up", "topics", false, true},
     KnownProblem{"writes_slow", "nodes", true},
     KnownProblem{"disk_slow", "nodes", true},
     KnownProblem{"link_broken", "nodes", true, true},

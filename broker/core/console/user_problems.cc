@@ -8,6 +8,7 @@
 
 #include "broker/core/access/rows.h"
 #include "protocol/base/shell_word.h"
+#include "protocol/base/size_text.h"
 
 namespace sluice::broker {
 namespace {
@@ -50,6 +51,15 @@ std::vector<Problem> problems_of_users(const UserAmounts& users) {
   add_fullest_user(users.connections,
                    {"user_connections_used_up", kLimitOfConnections, "connections", "its logins",
                     "find its programs with `sluice client list`"},
+                   problems);
+  add_fullest_user(
+      users.partitions,
+      {"user_partitions_used_up", kLimitOfPartitions, "partitions", "its new topics", "delete some of its topics"},
+      problems);
+  add_fullest_user(users.stored_bytes,
+                   {"user_storage_used_up", kLimitOfStorage, "of storage", "its records",
+                    "delete topics or old records (`sluice topic delete`, `sluice topic trim`)",
+                    [](std::uint64_t bytes) { return size_text(bytes); }},
                    problems);
   return problems;
 }

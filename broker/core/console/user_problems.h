@@ -18,6 +18,7 @@ struct UserAmount {
 
 struct UserAmounts {
   std::vector<UserAmount> connections;  ///< to this node
+  std::vector<UserAmount> partitions, stored_bytes;
 };
 
 std::vector<Problem> problems_of_users(const UserAmounts& users);

@@ -43,6 +43,8 @@ void AccessService::take(const std::vector<RowPtr>& rows) {
   }
   tokens_.rows_changed();
   mesh_.rows_changed();
+  if (std::ranges::any_of(rows, [](const RowPtr& row) { return row->key.starts_with(auth_key::kLimits); }))
+    meter_.limits_changed();
   const auto is_of_issuer = [](const RowPtr& row) {
     return row->key.starts_with(auth_key::kIssuers) || row->key.starts_with(auth_key::kIssuerKeys);
   };

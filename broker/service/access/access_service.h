@@ -14,6 +14,7 @@
 #include "broker/service/access/key_waits.h"
 #include "broker/service/access/logins.h"
 #include "broker/service/access/mesh_service.h"
+#include "broker/service/access/stored_meter.h"
 
 namespace sluice::broker {
 
@@ -28,6 +29,7 @@ class AccessService final : public AccessApi {
   void take(const std::vector<RowPtr>& rows);
   NodeAccess& node() { return *node_; }
   KeyFetcher& key_fetcher() { return key_fetcher_; }
+  StoredMeter& meter() { return meter_; }
   AccessStats stats() const;
 
   Watch watch(UniqueFunction<void()> changed) override;
@@ -76,6 +78,7 @@ class AccessService final : public AccessApi {
   Logins logins_;
   KeyWaits key_waits_{context_};
   KeyFetcher key_fetcher_{context_};
+  StoredMeter meter_{context_};
   MeshService mesh_{context_, *this, *node_};
   const std::shared_ptr<Watchers> watchers_ = std::make_shared<Watchers>();  ///< a watch may outlive this object
   std::uint64_t last_watcher_ = 0;

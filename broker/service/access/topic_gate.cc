@@ -3,6 +3,15 @@
 #include "broker/service/access/sieve.h"
 
 namespace sluice::broker {
+namespace {
+
+/// The controller checks the limit, because only it sees the requests of all nodes.
+void name_limited_user(const AuthView& view, const Login& login, auto& requests) {
+  if (!login.is_user() || !view.limits_of(login.user).partitions) return;
+  for (auto& request : requests) request.limited_user = login.holder();
+}
+
+}  // namespace
 
 void TopicGate::create_topics(const CallerPtr& caller, std::vector<CreateTopicRequest> parts, Millis timeout,
                               UniqueFunction<void(std::vector<CreateTopicResult>)> done) {
@@ -12,6 +21,7 @@ void TopicGate::create_topics(const CallerPtr& caller, std::vector<CreateTopicRe
     return may_create_all ? std::nullopt : sieve.check({Resource::topic, Operation::create}, topic.name);
   };
   sieve.sift(std::move(parts), std::move(done), check, RefusedAs<CreateTopicResult>(), [&](auto allowed, auto then) {
+    name_limited_user(context_.auth, caller->login, allowed);
     inner().create_topics(caller, std::move(allowed), timeout, std::move(then));
   });
 }
@@ -28,9 +38,11 @@ void TopicGate::delete_topics(const CallerPtr& caller, std::vector<TopicRef> par
 void TopicGate::grow_topics(const CallerPtr& caller, std::vector<GrowTopicRequest> parts, Millis timeout,
                             UniqueFunction<void(std::vector<Result<void>>)> done) {
   Sieve sieve(context_, *caller);
-  sieve.sift(
-      std::move(parts), std::move(done), on_its_name(sieve, Operation::alter), RefusedAs<Result<void>>(),
-      [&](auto allowed, auto then) { inner().grow_topics(caller, std::move(allowed), timeout, std::move(then)); });
+  sieve.sift(std::move(parts), std::move(done), on_its_name(sieve, Operation::alter), RefusedAs<Result<void>>(),
+             [&](auto allowed, auto then) {
+               name_limited_user(context_.auth, caller->login, allowed);
+               inner().grow_topics(caller, std::move(allowed), timeout, std::move(then));
+             });
 }
 
 void TopicGate::alter_topics(const CallerPtr& caller, std::vector<AlterTopicRequest> parts, Millis timeout,

@@ -101,7 +101,8 @@ Result<TopicInfo> TopicChangeService::plan_growth(const GrowTopicRequest& reques
         !room)
       return fail(room.error());
   }
-  if (auto room = jobs_.has_room_for(static_cast<std::size_t>(more)); !room) return fail(room.error());
+  if (auto room = jobs_.has_room_for(static_cast<std::size_t>(more), request.limited_user); !room)
+    return fail(room.error());
   if (auto share = context_.service<TelemetryShares>().fit(*topic, static_cast<std::uint64_t>(request.count),
                                                            request.validate_only);
       !share)

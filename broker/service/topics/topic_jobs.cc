@@ -8,6 +8,7 @@
 #include "broker/core/cluster/partition_limit.h"
 #include "broker/core/topics/schema_rows.h"
 #include "broker/core/topics/topic_author.h"
+#include "broker/core/topics/user_topics.h"
 #include "broker/service/cluster/leaders.h"
 #include "broker/service/records/offset_service.h"
 #include "broker/shard/shard.h"
@@ -78,7 +79,18 @@ void TopicJobs::wake_waiting(const std::string& topic) {
   }
 }
 
-Result<void> TopicJobs::has_room_for(std::size_t count) const {
+Result<void> TopicJobs::has_room_for(std::size_t count, std::string_view limited_user) const {
+  const std::string_view user = user_of_holder(limited_user);
+  if (const auto limit = user.empty() ? std::nullopt : context_.auth.limits_of(user).partitions) {
+    const Access& rights = context_.auth.access_of(limited_user);
+    std::size_t held = partition_sum(topics_of_user(rights, context_.view));
+    for (const auto& [topic, planned] : working_)
+      if (counts_for_user(rights, topic)) held += planned;
+    if (std::cmp_greater(held + count, *limit))
+      return fail(Errc::limit_reached,
+                  fmt::format("the topics of user '{}' have {} partitions and may have {} (`sluice auth limit`)", user,
+                              held, *limit));
+  }
   const std::size_t have = context_.view.partition_count() + planned_partitions_;
   const std::size_t most = partition_limit(context_.view, context_.options.max_partitions);
   if (have + count <= most) return {};
@@ -112,7 +124,7 @@ TopicJobs::JobPtr TopicJobs::begin(Kind kind, TopicInfo topic, std::size_t plann
   job->planned = planned;
   job->controller = context_.view.leadership(kControllerGroup).term;
   job->done = std::move(done);
-  CHECK(working_.insert(job->topic.name).second, "one job a topic");
+  CHECK(working_.emplace(job->topic.name, planned).second, "one job a topic");
   planned_partitions_ += planned;
   return job;
 }
@@ -265,6 +277,7 @@ TopicJobs::Step TopicJobs::step_of(const Job& job, std::size_t nth) {
 
 void TopicJobs::send_commands(const JobPtr& job) {
   planned_partitions_ -= std::exchange(job->planned, 0);  // they are in the view now
+  working_.at(job->topic.name) = 0;
   job->waiting = step_count(*job);
   if (job->waiting == 0) return write_end(job);
   for (std::size_t nth = 0, count = job->waiting; nth < count; ++nth) send_command(job, nth);

@@ -18,7 +18,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -40,8 +39,8 @@ class TopicJobs {
   /// Calls `work` when the topic has no job: at once, or when the job ends. Errors: busy (too many wait).
   void when_free(const std::string& topic, UniqueFunction<void(Result<void>)> work);
 
-  /// Checks that the node may have `count` more partitions. Errors: limit_reached.
-  Result<void> has_room_for(std::size_t count) const;
+  /// Checks that the node, and the `limited_user` of a request, may have `count` more partitions. Errors: limit_reached.
+  Result<void> has_room_for(std::size_t count, std::string_view limited_user = {}) const;
   /// Chooses groups and epoch bases for `count` more partitions of a topic that has `present`.
   /// Errors: limit_reached (not for the broker's own topics), not_ready (there is no group yet).
   Result<std::vector<PartitionPlacement>> place(std::size_t count, bool internal = false,
@@ -101,9 +100,10 @@ class TopicJobs {
 
   ServiceContext& context_;
   TableClient& tables_;
-  std::size_t planned_partitions_ = 0;          ///< placed, but not in the view yet
-  std::int64_t epoch_floor_ = 0;                ///< the highest epoch of the partitions that jobs have deleted
-  std::set<std::string, std::less<>> working_;  ///< topics with a job under way
+  std::size_t planned_partitions_ = 0;  ///< placed, but not in the view yet
+  std::int64_t epoch_floor_ = 0;        ///< the highest epoch of the partitions that jobs have deleted
+  std::map<std::string, std::size_t, std::less<>>
+      working_;  ///< topics with a job under way, and their planned partitions
   std::map<std::string, std::deque<UniqueFunction<void(Result<void>)>>, std::less<>> waiting_;  ///< bounded per topic
 };
 

@@ -55,6 +55,7 @@ void answer_create(ServiceContext& context, const AskedTopic& asked, TopicAnswer
       asked.name(), asked.partitions(),    static_cast<std::int16_t>(asked.replication_factor()),       {},
       {},           asked.validate_only(), {asked.first_offsets().begin(), asked.first_offsets().end()}};
   request.attributes = load_attributes(asked);
+  request.limited_user = asked.limited_user();
   for (const auto& each : asked.assignments())
     request.assignments.emplace_back(each.partition(), std::vector(each.nodes().begin(), each.nodes().end()));
   for (const auto& each : asked.settings()) request.settings.emplace_back(each.name(), value_of(each));
@@ -91,6 +92,7 @@ void answer_change(ServiceContext& context, const pb::Question& question, TopicA
   if (question.has_grow()) {
     const AskedTopic& asked = question.grow();
     GrowTopicRequest request{asked.name(), asked.partitions(), {}, asked.validate_only(), load_attributes(asked)};
+    request.limited_user = asked.limited_user();
     if (asked.assigned()) {
       auto& assignments = request.assignments.emplace();
       for (const auto& each : asked.assignments()) assignments.emplace_back(each.nodes().begin(), each.nodes().end());
@@ -133,6 +135,7 @@ void forward_request(ServiceContext& context, const CreateTopicRequest& request,
   AskedTopic& to = *question.mutable_create();
   to.set_name(request.name);
   to.set_partitions(request.partitions);
+  to.set_limited_user(request.limited_user);
   to.set_replication_factor(request.replication_factor);
   for (const auto& [partition, nodes] : request.assignments) add_assignment(to, partition, nodes);
   for (const auto& [name, value] : request.settings) add_setting(to, {.name = name, .value = value});
@@ -169,6 +172,7 @@ void forward_request(ServiceContext& context, const GrowTopicRequest& request,
   AskedTopic& to = *question.mutable_grow();
   to.set_name(request.name);
   to.set_partitions(request.count);
+  to.set_limited_user(request.limited_user);
   to.set_assigned(request.assignments.has_value());
   if (request.assignments)
     for (const std::vector<std::int32_t>& nodes : *request.assignments) add_assignment(to, 0, nodes);

@@ -189,7 +189,7 @@ Result<CreateTopicResult> TopicService::plan(const CreateTopicRequest& request) 
   topic.first_offsets = std::move(*first_offsets);
   topic.id = context_.random.topic_id();
   const auto partitions = static_cast<std::size_t>(*count);
-  if (auto room = jobs_.has_room_for(partitions); !room) return fail(room.error());
+  if (auto room = jobs_.has_room_for(partitions, request.limited_user); !room) return fail(room.error());
   if (auto share = context_.service<TelemetryShares>().fit(topic, partitions, request.validate_only); !share)
     return fail(share.error());
   if (request.validate_only) return planned;

@@ -26,7 +26,7 @@ struct LimitOptions {
 std::string limited_amount_text(const broker::UserLimits& limits, const broker::AmountLimit& amount) {
   const auto most = limits.*amount.value;
   if (!most) return "none";
-  return std::to_string(*most);
+  return amount.is_bytes ? size_text(static_cast<std::uint64_t>(*most)) : std::to_string(*most);
 }
 
 /// Changes the limits that the flags name. Returns the first flag with a wrong value, or nothing.
@@ -55,8 +55,9 @@ int list_limits(Session& session, const LimitOptions& given, const std::optional
   }
   if (given.output == "json") return session.print(config_json(all));
   if (!lines.empty())
-    return session.print(table({{"USER"}, {"PRODUCE", true}, {"FETCH", true}, {"CONNECTIONS", true}}, std::move(lines),
-                               session.terminal.colour_out));
+    return session.print(table(
+        {{"USER"}, {"PRODUCE", true}, {"FETCH", true}, {"CONNECTIONS", true}, {"PARTITIONS", true}, {"STORAGE", true}},
+        std::move(lines), session.terminal.colour_out));
   if (session.terminal.err) session.note("there is no limit; `sluice auth limit NAME --produce 10MiB` sets one");
   return kDone;
 }
@@ -80,7 +81,7 @@ int limit_user(Session& session, const LimitOptions& given) {
                            "for example 500KiB, 10MiB or 1.5GB");
   if (!wrong.empty())
     return session.misused(fmt::format("--{} takes a whole number from 1 on, or none", wrong),
-                           "for example --connections 500");
+                           "for example --connections 500 or --storage 20GiB");
   const auto auth = open_auth(session);
   if (!auth) return kFailed;
   bool unknown = false;
@@ -126,7 +127,7 @@ bool parse_amount(std::string_view text, const broker::AmountLimit& amount, brok
   std::optional<double> number;
   if (text.ends_with("/s") || !parse_rate(text, number)) return false;
   limits.*amount.value = number ? std::optional(static_cast<std::int64_t>(*number)) : std::nullopt;
-  return !number || text.find_first_not_of("0123456789") == std::string_view::npos;
+  return !number || amount.is_bytes || text.find_first_not_of("0123456789") == std::string_view::npos;
 }
 
 std::string limits_line(const broker::UserLimits& limits, const broker::UserLimits& own) {
@@ -163,13 +164,17 @@ Command auth_limit_verb(Session& session) {
       "Beyond another limit, the broker refuses the client. Administrators take only their rates from '*'."};
   verb.arguments = {
       {"NAME", "the user, or '*' for each user without a limit of its own", &given->who, false, Completes::users}};
-  verb.flags = {{"--produce", "RATE", "bytes a second, such as 10MiB; none removes the limit", &given->produce},
-                {"--fetch", "RATE", "the same for reading", &given->fetch},
-                {"--connections", "N", "connections to each node", &given->amounts[0]},
-                {"--remove", "", "remove all the user's limits", &given->remove},
-                auth_dry_run_flag(given->dry_run),
-                output_flag(given->output)};
+  verb.flags = {
+      {"--produce", "RATE", "bytes a second, such as 10MiB; none removes the limit", &given->produce},
+      {"--fetch", "RATE", "the same for reading", &given->fetch},
+      {"--connections", "N", "connections to each node", &given->amounts[0]},
+      {"--partitions", "N", "partitions of the topics that the user may write to, create or alter", &given->amounts[1]},
+      {"--storage", "SIZE", "bytes in one replica of these topics, such as 20GiB", &given->amounts[2]},
+      {"--remove", "", "remove all the user's limits", &given->remove},
+      auth_dry_run_flag(given->dry_run),
+      output_flag(given->output)};
   verb.examples = {{"sluice auth limit shop --produce 10MiB --fetch 50MiB", "a noisy neighbour"},
+                   {"sluice auth limit shop --partitions 200 --storage 20GiB", "a tenant"},
                    {"sluice auth limit '*' --produce 5MiB", "the default for all users"},
                    {"sluice auth limit", "list them"}};
   verb.run = [given, &session] { return limit_user(session, *given); };

@@ -89,6 +89,7 @@ class Export(ApplyTest):
                       "topic create null --set storage=memory --set leader.replication.throttled.replicas=",
                       "queue create '~ é/: *' --topic no --topic 1.10 per_key=2 backoff=1s,90s from=2h share.x=no",
                       "auth user add no --admin --role r --comment '# é: *'", "auth user disable no", "auth limit '*' --fetch 1234567",
+                      "auth limit '*' --connections 900 --partitions 2048 --storage 20GiB",
                       "auth allow no --consume a --serve S --monitor --gateway sluice-gateway --configure c --transactions 't>' --own o",
                       "auth forget no --group no --read-keys 'config/application/>'", "auth deny no --consume b", "auth deny no --group g",
                       "auth allow '*' --consume '>'", "auth allow ghost --call c", "auth allow User:idp:a@b --write-keys 'k/>'",

@@ -40,7 +40,9 @@ std::string limits_text(const broker::UserLimits& limits) {
     if (rate)
       fields.emplace_back(key, with_units(".bytes", std::to_string(std::llround(std::clamp(*rate, 1.0, kMostRate)))));
   for (const auto& amount : broker::kAmountLimits)
-    if (const auto most = limits.*amount.value) fields.emplace_back(amount.word, std::to_string(*most));
+    if (const auto most = limits.*amount.value)
+      fields.emplace_back(amount.word,
+                          amount.is_bytes ? with_units(".bytes", std::to_string(*most)) : std::to_string(*most));
   return fields.empty() ? "" : map_text(fields);
 }
 
@@ -50,11 +52,12 @@ broker::UserLimits read_limits(const Entry& entry) {
   for (const Entry& member : entry.members()) {
     const auto* const amount = std::ranges::find(broker::kAmountLimits, member.key, &broker::AmountLimit::word);
     if (amount != broker::kAmountLimits.end()) {
-      if (!parse_amount(member.node->text, *amount, limits)) member.wrong("write a whole number from 1 on");
+      if (!parse_amount(member.node->text, *amount, limits))
+        member.wrong(amount->is_bytes ? "write a size such as 20GiB" : "write a whole number from 1 on");
       continue;
     }
     if (member.key != "produce" && member.key != "fetch")
-      member.unknown("produce, fetch, connections");
+      member.unknown("produce, fetch, connections, partitions, storage");
     else if (!parse_rate(member.node->text, member.key == "produce" ? limits.produce : limits.fetch))
       member.wrong("write a number of bytes a second, such as 500KiB or 10MiB");
   }

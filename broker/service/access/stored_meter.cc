@@ -1,0 +1,139 @@
+#include "broker/service/access/stored_meter.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <numeric>
+#include <set>
+#include <utility>
+
+#include "broker/core/console/user_problems.h"
+#include "broker/core/topics/user_topics.h"
+#include "broker/service/access/access_service.h"
+#include "broker/service/records/log_figures.h"
+#include "protocol/base/size_text.h"
+
+namespace sluice::broker {
+namespace {
+
+constexpr Millis kMeterPause{1'000}, kMeterTurnPause{20}, kMeterWaitsFor{3'000};
+constexpr std::size_t kMeteredATurn = 2'000;  ///< users and their topics
+
+}  // namespace
+
+struct StoredMeter::Round {
+  std::vector<std::string> holders;
+  std::size_t next = 0;
+  std::set<TopicId> topics;  ///< whose sizes are needed
+  bool has_sizes = false;
+  Usages usages;
+};
+
+void StoredMeter::limits_changed() {
+  is_needed_ = std::ranges::any_of(context_.auth.limits(),
+                                   [](const auto& one) { return one.second.partitions || one.second.stored_bytes; });
+  if (!is_needed_ || context_.id != context_.platform || std::exchange(runs_, true)) return;
+  timer_ = context_.clock.call_after(kMeterTurnPause, [this] { begin_round(); });
+}
+
+std::optional<Error> StoredMeter::look_up(const Login& login) {
+  const auto most = context_.auth.limits_of(login.user).stored_bytes;
+  if (!most) return std::nullopt;
+  const auto found = login.is_subject() ? usages_->find(login.holder()) : usages_->find(login.user);
+  if (found == usages_->end() && login.is_subject())
+    context_.post_to<AccessService>(context_.platform, [holder = login.holder()](AccessService& there) mutable {
+      there.meter().note_subject(std::move(holder));
+    });
+  if (found == usages_->end() || std::cmp_less(found->second.bytes, *most)) return std::nullopt;
+  return Error{
+      Errc::limit_reached,
+      fmt::format("the topics of user '{}' store {}, and its limit is {}: delete topics or old records, or raise it "
+                  "with `sluice auth limit`",
+                  login.user, size_text(found->second.bytes), size_text(static_cast<std::uint64_t>(*most)))};
+}
+
+void StoredMeter::note_subject(std::string holder) {
+  if (std::ranges::find(subjects_, holder) != subjects_.end()) return;
+  subjects_.push_front(std::move(holder));
+  if (subjects_.size() > AuthView::kMostSubjectAccesses) subjects_.pop_back();
+}
+
+void StoredMeter::add_to(UserAmounts& amounts) const {
+  for (const auto& [holder, usage] : *usages_) {
+    const std::string user(user_of_holder(holder));
+    const UserLimits limits = context_.auth.limits_of(user);
+    if (limits.partitions) amounts.partitions.push_back({user, usage.partitions, *limits.partitions});
+    if (limits.stored_bytes) amounts.stored_bytes.push_back({user, usage.bytes, *limits.stored_bytes});
+  }
+}
+
+void StoredMeter::begin_round() {
+  const auto round = std::make_shared<Round>();
+  if (context_.auth.limits().contains(kEveryName)) {
+    round->holders.assign(subjects_.begin(), subjects_.end());
+    for (const auto& [name, user] : context_.auth.users()) round->holders.push_back(name);
+  } else {
+    for (const auto& [name, limits] : context_.auth.limits()) round->holders.push_back(name);
+  }
+  visit_users(round);
+}
+
+void StoredMeter::visit_users(const RoundPtr& round) {
+  timer_ = 0;
+  if (context_.draining) return;
+  for (std::size_t work = 0; round->next < round->holders.size(); ++work) {
+    if (work >= kMeteredATurn) {
+      timer_ = context_.clock.call_after(kMeterTurnPause, [this, round] { visit_users(round); });
+      return;
+    }
+    const std::string& holder = round->holders[round->next++];
+    const UserLimits limits = context_.auth.limits_of(user_of_holder(holder));
+    if (!limits.partitions && !limits.stored_bytes) continue;
+    const auto topics = topics_of_user(context_.auth.access_of(holder), context_.view);
+    work += topics.size();
+    Usage& usage = round->usages[holder] = {.partitions = partition_sum(topics)};
+    for (const TopicInfo* const topic : topics) {
+      if (!limits.stored_bytes || topic->settings.storage == TopicStorage::memory) continue;
+      if (!round->has_sizes)
+        round->topics.insert(topic->id);
+      else if (const auto sizes = sizes_.find(topic->id); sizes != sizes_.end())
+        usage.bytes = std::accumulate(sizes->second.begin(), sizes->second.end(), usage.bytes);
+    }
+  }
+  round->has_sizes ? end_round(*round) : ask_sizes(round);
+}
+
+void StoredMeter::ask_sizes(const RoundPtr& round) {
+  std::erase_if(sizes_, [&](const auto& topic) { return !round->topics.contains(topic.first); });
+  std::vector<WantedLog> logs;
+  for (const TopicId& id : round->topics) {
+    const TopicInfo* const topic = context_.view.find(id);
+    if (topic == nullptr) continue;
+    sizes_[id].resize(topic->partitions.size());
+    for (std::int32_t index = 0; const PartitionPlacement& placed : topic->partitions)
+      logs.push_back({placed.group, {id, PartitionIndex(index++)}});
+  }
+  if (logs.empty()) return end_round(*round);
+  ask_log_figures(context_, logs, {.limit = kMeterWaitsFor, .also_unserved = true},
+                  [this, alive = std::weak_ptr(alive_), round, logs](const std::vector<LogFigures>& told) {
+                    if (alive.expired()) return;
+                    for (std::size_t nth = 0; nth < told.size(); ++nth)
+                      if (const PartitionId& id = logs[nth].id; !told[nth].error)
+                        sizes_.at(id.topic).at(static_cast<std::size_t>(id.index.value)) = told[nth].bytes;
+                    round->has_sizes = true;
+                    round->next = 0;
+                    visit_users(round);
+                  });
+}
+
+/// The last round is one that has measured nobody, so no old figure outlives its limit.
+void StoredMeter::end_round(Round& round) {
+  const auto usages = std::make_shared<const Usages>(std::move(round.usages));
+  for (std::uint32_t thread = 0; thread < context_.peers.size(); ++thread)
+    context_.post_to<AccessService>(ShardId(thread),
+                                    [usages](AccessService& there) { there.meter().usages_ = usages; });
+  runs_ = is_needed_ || !usages->empty();
+  if (runs_) timer_ = context_.clock.call_after(kMeterPause, [this] { begin_round(); });
+}
+
+}  // namespace sluice::broker

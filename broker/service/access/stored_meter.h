@@ -1,0 +1,64 @@
+// Measures the topics of the users that have a limit on partitions or storage, and tells the gate who is beyond it.
+//
+// The meter on the platform's thread works in rounds: it lists the topics of each user, asks for their sizes, and sends the
+// sums to the meters of all threads. So the path of a record has only a look-up, and a user can exceed its limit by what it
+// writes during one round. The subject of an outside issuer is measured from its first record on.
+//
+// Invariants: no timer runs while nobody has such a limit. A partition that does not answer keeps its last size.
+// Owner: AccessService. Thread safety: its thread.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "broker/service/service_context.h"
+
+namespace sluice::broker {
+
+struct UserAmounts;
+
+class StoredMeter {
+ public:
+  explicit StoredMeter(ServiceContext& context) : context_(context) {}
+  ~StoredMeter() { context_.clock.cancel(timer_); }
+  StoredMeter(const StoredMeter&) = delete;
+  StoredMeter& operator=(const StoredMeter&) = delete;
+
+  void limits_changed();
+  /// The error for the records of a user whose storage is used up.
+  std::optional<Error> refusal(const Login& login) { return is_needed_ ? look_up(login) : std::nullopt; }
+  void add_to(UserAmounts& amounts) const;
+
+ private:
+  struct Usage {
+    std::uint64_t partitions = 0, bytes = 0;
+  };
+  using Usages = std::map<std::string, Usage>;  ///< by Login::holder()
+  struct Round;
+  using RoundPtr = std::shared_ptr<Round>;
+
+  std::optional<Error> look_up(const Login& login);
+  void note_subject(std::string holder);
+  void begin_round();
+  /// Goes through the users, some in each turn. It runs once before the sizes are there, and once after that.
+  void visit_users(const RoundPtr& round);
+  void ask_sizes(const RoundPtr& round);
+  void end_round(Round& round);
+
+  ServiceContext& context_;
+  bool is_needed_ = false;
+  std::shared_ptr<const Usages> usages_ = std::make_shared<const Usages>();
+  // Only on the platform's thread.
+  bool runs_ = false;
+  Clock::TimerId timer_ = 0;
+  std::deque<std::string> subjects_;                     ///< the latest ones
+  std::map<TopicId, std::vector<std::uint64_t>> sizes_;  ///< by partition
+  const std::shared_ptr<int> alive_ = std::make_shared<int>(0);
+};
+
+}  // namespace sluice::broker
