@@ -433,6 +433,7 @@ void Node::end_threads() {
     thread.listener.reset();
     thread.native_listener.reset();
     thread.peer_port.reset();
+    thread.shared_ca.reset();
     return {};
   });
   (void)on_every_shard([](Thread& thread) -> Result<void> {

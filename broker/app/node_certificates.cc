@@ -53,7 +53,35 @@ CertificateFaults NodeCertificates::faults() const {
   const std::lock_guard lock(mutex_);
   return {.failure = failure_ ? failure_->message : "",
           .missing_names = loaded_ ? loaded_->missing_names : "",
-          .not_yet_valid = loaded_ && loaded_->valid_from > certificate_time()};
+          .not_yet_valid = loaded_ && loaded_->valid_from > certificate_time(),
+          .ca_is_in_doubt = ca_is_in_doubt_};
+}
+
+HeldCa NodeCertificates::own_ca() const {
+  const std::lock_guard lock(mutex_);
+  return ca_;
+}
+
+void NodeCertificates::settle_ca(const std::string& text) {
+  const std::lock_guard lock(mutex_);
+  ca_is_in_doubt_ = false;
+  if (text == ca_.text) {
+    ca_.is_new = false;
+    return;
+  }
+  next_ca_ = text;
+  due_ = true;
+  changed_.notify_one();
+}
+
+bool NodeCertificates::changes_ca() const {
+  const std::lock_guard lock(mutex_);
+  return !next_ca_.empty();
+}
+
+void NodeCertificates::doubt_ca() {
+  const std::lock_guard lock(mutex_);
+  ca_is_in_doubt_ = true;
 }
 
 Result<std::shared_ptr<const LoadedCertificate>> NodeCertificates::current() {
@@ -107,14 +135,25 @@ void NodeCertificates::run() {
   }
 }
 
+Result<LoadedCertificate> NodeCertificates::refresh_own(WallTime now, const std::string& next_ca) {
+  if (!next_ca.empty())
+    if (auto replaced = own_->replace_authority(next_ca); !replaced) return fail(replaced.error());
+  return own_->refresh(now);
+}
+
 Result<void> NodeCertificates::refresh() {
   const std::lock_guard files(files_mutex_);
   const WallTime now = certificate_time();
   if (settings_.tls_cert.empty() && !own_) own_.emplace(settings_.data_dir, certificate_names(settings_));
-  auto loaded = own_ ? own_->refresh(now) : read_operator_files(settings_);
+  std::unique_lock lock(mutex_);
+  const std::string next_ca = next_ca_;
+  lock.unlock();
+  auto loaded = own_ ? refresh_own(now, next_ca) : read_operator_files(settings_);
   // The CA in memory still works, but the next start would be without TLS.
   const Result<void> stored = own_ && loaded ? own_->check() : Result<void>();
-  const std::lock_guard lock(mutex_);
+  lock.lock();
+  if (next_ca_ == next_ca) next_ca_.clear();
+  if (own_ && loaded && own_->authority().text != ca_.text) ca_ = own_->authority();
   std::string warning;
   if (loaded && !own_) {
     warning = why_untimely(settings_, *loaded, now);
@@ -123,8 +162,9 @@ Result<void> NodeCertificates::refresh() {
     else if (warning.empty())
       warning = why_unfit(settings_, *loaded);
   } else if (loaded && loaded->info.expires <= now) {
-    warning = fmt::format("the node's CA has expired. Correct the clock, or remove {}/tls and restart the node",
-                          settings_.data_dir);
+    warning = fmt::format(
+        "the node's CA has expired. Correct the clock, or stop all nodes, remove {}/tls on each, and start them",
+        settings_.data_dir);
   }
   failure_.reset();
   if (!loaded || !stored) {

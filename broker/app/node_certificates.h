@@ -37,6 +37,14 @@ class NodeCertificates final : public TlsNode,
   std::optional<WallTime> expiry() const;
   CertificateFaults faults() const;
 
+  // For SharedCa.
+  HeldCa own_ca() const;
+  /// Names the CA of the cluster. If the node has another one, its thread replaces that, and changes_ca() until then.
+  void settle_ca(const std::string& text);
+  bool changes_ca() const;
+  /// The other members may have another CA.
+  void doubt_ca();
+
   Result<std::shared_ptr<const TlsIdentity>> identity() override;
   Result<CertificateInfo> ensure() override;
   void describe(Clock& clock, UniqueFunction<void(Result<CertificateInfo>)> done) override;
@@ -47,6 +55,8 @@ class NodeCertificates final : public TlsNode,
   void describe_until(Clock& clock, SteadyTime limit, Nanos delay, UniqueFunction<void(Result<CertificateInfo>)> done);
   void run();
   Result<void> refresh();
+  /// Needs `files_mutex_`.
+  Result<LoadedCertificate> refresh_own(WallTime now, const std::string& next_ca);
 
   const Settings settings_;
   const Nanos check_interval_;
@@ -59,6 +69,9 @@ class NodeCertificates final : public TlsNode,
   std::condition_variable changed_;
   std::shared_ptr<const LoadedCertificate> loaded_;
   std::optional<Error> failure_;  ///< of the last check
+  HeldCa ca_;
+  std::string next_ca_;  ///< replaces `ca_` at the next check; empty: none
+  bool ca_is_in_doubt_ = false;
   bool due_ = false, stopped_ = false;
   std::thread thread_;
 };

@@ -129,12 +129,17 @@ Result<void> Node::open_peers() {
   });
   const auto names = std::make_shared<NameCache>();
   const std::uint64_t life = os_seed();
-  const std::string authority = read_authority_file(settings_.data_dir);
+  // A node with the operator's certificate passes on the CA that it has got earlier.
+  const auto authority = [certificates = certificates_, unused = read_authority_file(settings_.data_dir)] {
+    const HeldCa own = certificates->own_ca();
+    return own.text.empty() ? unused : own.text;
+  };
   std::vector<Thread*> shards;
   for (const auto& thread : threads_) shards.push_back(thread.get());
   return on_every_shard([&](Thread& thread) -> Result<void> {
     thread.unit->connect_peers({dial_peers(thread.loop, *key, names), life, *auth_key, authority, exit_dismissed});
     if (&thread != shards.front()) return {};
+    thread.shared_ca = std::make_unique<SharedCa>(thread.unit->services().context(), certificates_);
     thread.peer_port = std::make_unique<PeerPort>(
         thread.loop, std::move(*listener), [shards, key = *key](ShardId id, LooseSocket socket) {
           if (id.value >= shards.size()) return;
@@ -230,6 +235,8 @@ Result<void> Node::await_cluster() {
     Result<void> has_own_addresses;
     on_thread(*threads_.front(), [&](Thread& thread) {
       may_serve = thread.unit->services().members().may_serve();
+      if (may_serve) thread.shared_ca->begin();
+      may_serve = may_serve && !thread.shared_ca->holds_up_clients();
       has_own_addresses = check_client_addresses(thread.unit->services().cluster().nodes(), *self);
     });
     if (may_serve && (has_own_addresses || shared_for >= kAddressMovesWithin)) {
@@ -321,6 +328,7 @@ Result<ClusterChanged> Node::invite() {
     }
     if (auto opened = marked.and_then([this] { return open_peers(); }).and_then([this] { return announce(); }); !opened)
       return fail(opened.error());
+    on_thread(*threads_.front(), [](Thread& thread) { thread.shared_ca->begin(); });
   }
   constexpr std::size_t kMostInviters = 12;  // a terminal takes lines of 4 KiB
   Invitation invitation{identity_.cluster_id, key_.key, {}};

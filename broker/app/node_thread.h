@@ -9,6 +9,7 @@
 
 #include "broker/app/node.h"
 #include "broker/app/shard_unit.h"
+#include "broker/app/shared_ca.h"
 #include "broker/app/thread_turn.h"
 #include "broker/http/metrics_page.h"
 #include "broker/http/operator_server.h"
@@ -35,6 +36,7 @@ struct Node::Thread {
   std::vector<ThreadMailbox*> incoming;                  ///< by sender
   std::unique_ptr<Listener> listener;                    ///< for Kafka's clients; on the platform's thread for HTTP
   std::unique_ptr<PeerPort> peer_port;                   ///< on the first shard of a member
+  std::unique_ptr<SharedCa> shared_ca;                   ///< the same
   std::unique_ptr<Listener> native_listener;
   std::unique_ptr<Listener> dns_listener;  ///< with the next, on the platform's thread
   std::vector<std::unique_ptr<DatagramSocket>> dns_sockets;

@@ -31,8 +31,9 @@ struct NodeFacts;
 /// What the shards of a member need to reach other nodes.
 struct ClusterSeams {
   DialPeer dial;
-  std::uint64_t life = 0;                     ///< as in LinkOptions
-  std::string auth_key = {}, authority = {};  ///< as in MemberSeams
+  std::uint64_t life = 0;                       ///< as in LinkOptions
+  std::string auth_key = {};                    ///< as in MemberSeams
+  std::function<std::string()> authority = {};  ///< the same
   UniqueFunction<void(const Error&)> dismissed;
 };
 

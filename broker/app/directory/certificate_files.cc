@@ -195,9 +195,10 @@ WallTime certificate_time() {
 /// The result is empty if the node has never had a CA.
 Result<TlsIdentity> OwnCertificates::read_authority() const {
   const auto lost = [this](std::string_view why) {
-    return fail(Errc::corrupt, fmt::format("the node's CA can't be used: {}. Restore {}/ca.key, or remove {} to get a "
-                                           "new CA, which every client then needs",
-                                           why, directory_, directory_));
+    return fail(Errc::corrupt,
+                fmt::format("the node's CA can't be used: {}. Restore {}/ca.key, or remove {} to get a "
+                            "new CA, which every client then needs. A member gets the CA of its cluster instead",
+                            why, directory_, directory_));
   };
   const auto text = read_pem_file(directory_ + "/ca.key");
   if (!text && text.error().code != Errc::not_found) return fail(text.error());
@@ -221,6 +222,7 @@ Result<void> OwnCertificates::open_authority(WallTime now) {
     if (auto named = sync_names_in(directory_ + "/.."); !named) return named;
     if (auto kept = write_key_file(directory_, "ca.key", authority->key_pem + authority->chain_pem, 0600); !kept)
       return kept;
+    has_made_authority_ = true;
     log_info("the node has made a CA for TLS; clients need its certificate, {}/ca.pem", directory_);
   }
   if (!authority) return fail(authority.error());
@@ -231,6 +233,28 @@ Result<void> OwnCertificates::open_authority(WallTime now) {
       log_warn("{}; the next start tries again", copied.error().message);
   authority_ = std::move(*authority);
   authority_facts_ = std::move(*facts);
+  return {};
+}
+
+Result<void> OwnCertificates::replace_authority(const std::string& text) {
+  TlsIdentity authority = split_identity(text);
+  auto facts = inspect_identity(authority);
+  if (!facts) return fail("the CA of the other nodes", facts.error());
+  if (!has_made_authority_) {
+    const auto saved = write_key_file(directory_, "ca.key.replaced", authority_.key_pem + authority_.chain_pem, 0600);
+    log_warn("clients that know only this node's former CA need that of the cluster; {}",
+             saved ? fmt::format("{}/ca.key.replaced has the former one", directory_) : saved.error().message);
+  }
+  // A full disk is no reason to keep a CA that clients refuse.
+  const auto kept = write_key_file(directory_, "ca.key", text, 0600).and_then([&] {
+    return write_key_file(directory_, "ca.pem", authority.chain_pem, 0644);
+  });
+  if (!kept) log_warn("{}; the next start tries again", kept.error().message);
+  log_info("the node takes the CA of its cluster, {}, in place of {}", facts->pin, authority_facts_.pin);
+  authority_ = std::move(authority);
+  authority_facts_ = std::move(*facts);
+  has_made_authority_ = false;
+  loaded_ = {};
   return {};
 }
 

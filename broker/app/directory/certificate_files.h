@@ -1,6 +1,6 @@
 // The files behind the node's certificate: the operator's pair, or the node's own in DATA/tls.
 //
-//   DATA/tls/ca.key    the CA's key and certificate (0600). It is never replaced, because clients have its hash.
+//   DATA/tls/ca.key    the CA's key and certificate (0600). Clients have its hash, so only the cluster's replaces it.
 //   DATA/tls/ca.pem    a copy of the CA's certificate, for clients
 //   DATA/tls/node.pem  the node's key and chain (0600). It is made again whenever it is missing, damaged or due.
 //
@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "broker/api/certificate_source.h"
+#include "broker/app/ca_choice.h"
 #include "broker/app/settings/settings.h"
 #include "protocol/transport/net/certificates.h"
 
@@ -57,6 +58,12 @@ class OwnCertificates {
   Result<LoadedCertificate> refresh(WallTime now);
   /// Checks the CA that a start would find, and writes nothing. Errors: as above.
   Result<void> check() const;
+  /// The CA in use, after a refresh().
+  HeldCa authority() const {
+    return {authority_.key_pem + authority_.chain_pem, authority_facts_.valid.from, has_made_authority_};
+  }
+  /// Takes the `ca.key` of another node. The next refresh() makes a certificate from it. Errors: config.
+  Result<void> replace_authority(const std::string& text);
 
  private:
   Result<TlsIdentity> read_authority() const;
@@ -67,6 +74,7 @@ class OwnCertificates {
   const std::string directory_;
   const std::vector<std::string> names_;
   TlsIdentity authority_;
+  bool has_made_authority_ = false;
   CertificateFacts authority_facts_;
   LoadedCertificate loaded_;
   Validity valid_;  ///< of `loaded_`

@@ -7,9 +7,10 @@
 namespace sluice::broker {
 
 struct CertificateFaults {
-  std::string failure;         ///< why the last check could not use the files; empty: it could
-  std::string missing_names;   ///< advertised hosts that the certificate in use lacks
-  bool not_yet_valid = false;  ///< of the certificate in use
+  std::string failure;          ///< why the last check could not use the files; empty: it could
+  std::string missing_names;    ///< advertised hosts that the certificate in use lacks
+  bool not_yet_valid = false;   ///< of the certificate in use
+  bool ca_is_in_doubt = false;  ///< it can't agree with the other members on a CA
 };
 
 }  // namespace sluice::broker

@@ -312,6 +312,10 @@ struct Finder {
       add(Severity::error, "tls_unusable", "TLS is refused: " + faults.failure, mend);
     else if (!faults.failure.empty())
       add(Severity::warning, "certificate_files_refused", "the old certificate stays in use: " + faults.failure, mend);
+    if (faults.ca_is_in_doubt)
+      add(Severity::warning, "ca_differs",
+          "its CA for TLS is not known to be that of the other nodes, so clients may refuse it",
+          "start or upgrade the other nodes, or remove lost ones; then all take the same CA by themselves");
     if (faults.not_yet_valid)
       add(Severity::error, "certificate_not_yet_valid", "the broker's certificate is not valid yet",
           "look at the clock (`timedatectl`), or " + mend);
@@ -326,8 +330,9 @@ struct Finder {
     if (!left || *left > kCertificateIsNoticed) return;
     const std::string advice =
         node.tls.cert_file.empty()
-            ? fmt::format("its CA ends: remove {}/tls, restart the broker, and give the clients the new CA",
-                          node.data_dir)
+            ? fmt::format(
+                  "its CA ends: stop all nodes, remove {}/tls on each, start them, and give the clients the new CA",
+                  node.data_dir)
             : fmt::format("replace {} and {}; the broker reads them within 30 s", node.tls.cert_file,
                           node.tls.key_file);
     if (*left <= Millis(0))

@@ -421,7 +421,7 @@ pb::Joined Members::welcome(const pb::Answer& admitted) const {
   }
   joined.set_guarded(context_.options.initial_policy.login);
   joined.set_auth_key(seams_.auth_key);
-  joined.set_authority(seams_.authority);
+  if (seams_.authority) joined.set_authority(seams_.authority());
   return joined;
 }
 

@@ -4,6 +4,7 @@
 // Owner: ShardServices. Thread safety: the shard's thread.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -23,9 +24,10 @@ class Steering;
 
 /// The process gives these to the services of a member.
 struct MemberSeams {
-  std::vector<PeerAddress> peers;   ///< as `node.json` has them
-  std::uint32_t level = 0;          ///< the same
-  std::string auth_key, authority;  ///< for newcomers, as in pb::Joined
+  std::vector<PeerAddress> peers;          ///< as `node.json` has them
+  std::uint32_t level = 0;                 ///< the same
+  std::string auth_key;                    ///< for newcomers, as in pb::Joined
+  std::function<std::string()> authority;  ///< the same; it may be empty
   /// Stores the addresses and the level for the next start. It is called on the controller's shard.
   UniqueFunction<void(std::vector<PeerAddress>, std::uint32_t)> remember;
   UniqueFunction<void(const Error&)> dismissed;  ///< the process has to end

@@ -56,6 +56,7 @@ TEST(NodeProblems, EachHasItsThreshold) {
       {"certificate_expired!", as_it_is, [](NodeFacts& node) { node.tls.certificate_left = Millis(0); }},
       {"certificate_not_yet_valid!", as_it_is, [](NodeFacts& node) { node.tls.faults.not_yet_valid = true; }},
       {"certificate_lacks_name", as_it_is, [](NodeFacts& node) { node.tls.faults.missing_names = "a.example"; }},
+      {"ca_differs", as_it_is, [](NodeFacts& node) { node.tls.faults.ca_is_in_doubt = true; }},
       {"tls_unusable!", [](NodeFacts& node) { node.tls.is_off = true; },
        [](NodeFacts& node) { node.tls.is_off = node.tls.is_required = true; }},
       {"shard_stuck!", as_it_is, [](NodeFacts& node) { node.shards.clear(); }},
