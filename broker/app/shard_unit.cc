@@ -177,6 +177,7 @@ ShardUnit::ShardUnit(const Settings& settings, const NodeIdentity& identity, Sha
       kafka_(services_.gate(), seams.clock, seams.random, kafka_settings(settings, identity), seams.connections),
       native_(services_.gate(), seams.clock, kafka_.shared_memory(), native_settings(settings, identity),
               seams.connections) {
+  if (id == ShardId(0)) policy_watch_ = services_.access().watch([this] { store_posture(); });
   native_.set_certificates(certificates_);
   native_.set_inspection(inspection_);
   native_.set_node_status([this](const Access& rights, ProblemScope scope, UniqueFunction<void(NodeStatus)> done) {
@@ -185,6 +186,19 @@ ShardUnit::ShardUnit(const Settings& settings, const NodeIdentity& identity, Sha
   native_.set_change_cluster([this](ClusterChange change, UniqueFunction<void(Result<ClusterChanged>)> done) {
     change_cluster(std::move(change), std::move(done));
   });
+}
+
+void ShardUnit::store_posture() {
+  const bool guarded = services_.access().view().policy().login;
+  if (guarded == identity_file_->identity().guarded) return;
+  identity_file_->change(
+      [guarded](NodeIdentity& stored) {
+        stored.guarded = false;
+        if (guarded) guard(stored);
+      },
+      [](const Result<void>& written) {
+        if (!written) log_warn("the posture is not stored: {}; the next start tries again", written.error().message);
+      });
 }
 
 ShardSeams ShardUnit::shard_seams(UnitSeams& seams) {

@@ -144,6 +144,8 @@ class ShardUnit final : public MetricsSource {
   ShardSnapshot snapshot();
   /// The facts about the node that this shard knows without asking others.
   NodeSnapshot node_snapshot();
+  /// Keeps the posture in `node.json` equal to the policy, so that a directory that loses its rows stays guarded.
+  void store_posture();
   NodeStatus status_of(const NodeSnapshot& node);
   NodeFacts facts_behind(const NodeSnapshot& node, const NodeStatus& status);
   std::optional<double> partition_value(RaftGroupId group, const PartitionId& id, PartitionFigure figure);
@@ -177,6 +179,7 @@ class ShardUnit final : public MetricsSource {
                           }};
   Inspection inspection_{services_.context(), services_.access()};
   std::unique_ptr<Survey> survey_;  ///< made by own_survey()
+  AccessApi::Watch policy_watch_;   ///< on the first shard
   const std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };
 

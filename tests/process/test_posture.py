@@ -6,7 +6,7 @@ import subprocess
 import sys
 import textwrap
 
-from broker import run_to_end
+from broker import run_to_end, wait_until
 from consul import ConfigTest
 from logins import LoginTest, last_words
 from native_client import Messages, NativeError
@@ -54,10 +54,12 @@ class OpenNode(LoginTest):
         self.assertTrue(anonymous.is_closed())
         self.assertEqual((last_words(native), polling.receive().status, user.produce()), ([("ERROR", 800)], 401, 0))
         self.assertRaises(ConnectionError, silent.produce)
+        wait_until(lambda: described(self.node)["posture"] == "guarded", "the stored posture")
         self.node.kill()
         self.node.start()
         self.assertRaises(ConnectionError, self.kafka().produce)
         self.local("auth open")
+        wait_until(lambda: described(self.node)["posture"] == "open", "the stored posture")
         self.assertEqual(self.kafka().produce(), 0)
 
 

@@ -68,7 +68,7 @@ struct NodeIdentity {
   }
   bool in_cluster() const { return has_need(kNeedsCluster); }
 };
-/// For a new directory. A program that would ignore `_auth` refuses the directory from its first moment.
+/// A program that would ignore `_auth` refuses a guarded directory.
 inline void guard(NodeIdentity& identity) {
   identity.guarded = true;
   identity.add_need(kNeedsPlatform);
