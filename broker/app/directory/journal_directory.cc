@@ -46,9 +46,15 @@ std::string journal_directory(const Settings& settings, ShardId shard) {
 
 Result<void> check_shards(const Settings& settings, const NodeIdentity& identity) {
   if (settings.shards == 0 || settings.shards == identity.shards) return {};
+  const char* const steps = identity.in_cluster()
+                                ? "wait with `sluice cluster status --wait` until any one node may die, stop this "
+                                  "node, empty its directory, and let it join again with the new number"
+                                : "let a node with the new number and an empty directory join this one, stop both when "
+                                  "they are in sync, and run `sluiced recover` on the new directory";
   return fail(Errc::config,
-              fmt::format("setting shards = {} is wrong: data directory {} was made with {}, and keeps them",
-                          settings.shards, settings.data_dir, identity.shards));
+              fmt::format("setting shards = {0} is wrong: data directory {1} was made with {2}, and keeps them. "
+                          "Start it with shards = {2}. To change the number, {3}; docs/operate/shards.md has the steps",
+                          settings.shards, settings.data_dir, identity.shards, steps));
 }
 
 std::string missing_journals(const std::string& directory) {

@@ -248,9 +248,10 @@ TEST_P(NodeTest, OtherShardCountIsRefusedAndNothingIsChanged) {
     const auto started = node.start();
     ASSERT_FALSE(started);
     EXPECT_EQ(started.error().code, Errc::config);
-    EXPECT_EQ(started.error().message,
-              fmt::format("setting shards = {} is wrong: data directory {} was made with 2, and keeps them", shards,
-                          scratch_ / "data"));
+    EXPECT_TRUE(started.error().message.starts_with(fmt::format(
+        "setting shards = {} is wrong: data directory {} was made with 2, and keeps them. Start it with shards = 2.",
+        shards, scratch_ / "data")))
+        << started.error().message;
   }
   EXPECT_EQ(read_text(scratch_ / "data/node.json"), identity);
   Node again(settings(2));
