@@ -27,6 +27,8 @@ std::string shown_name(std::string_view name) {
 std::string_view option_for(Right right) {
   using enum Operation;
   const Operation operation = right.operation;
+  if (operation == describe_configs && (right.resource == Resource::topic || right.resource == Resource::group))
+    return "--describe";
   switch (right.resource) {
     case Resource::topic:
       if (operation == read || operation == describe) return "--consume";

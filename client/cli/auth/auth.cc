@@ -21,6 +21,8 @@ std::vector<Flag> RightsFlags::flags() {
                Completes::topics),
           flag(Kind::group, "GROUP", "be a member of the consumer group", Completes::groups),
           flag(Kind::transactions, "ID", "run, describe and abort transactions with this transactional id"),
+          flag(Kind::describe, "NAME",
+               "see the topics and groups of this name and their settings, without reading records", Completes::topics),
           flag(Kind::own, "NAME",
                "do everything with the topics, groups and transactional ids of this name, and with the group of the "
                "same name as the user",

@@ -82,6 +82,10 @@ Expansion expand(const std::string& principal, const Grant& grant, bool deny, bo
         add(made.core, resource, every, {Operation::describe, Operation::describe_configs});
       add(made.core, Resource::transactional_id, every, {Operation::describe});
       break;
+    case GrantKind::describe:
+      for (const Resource resource : {Resource::topic, Resource::group})
+        add(made.core, resource, name, {Operation::describe, Operation::describe_configs});
+      break;
     case GrantKind::gateway:
       add(made.core, Resource::service, name, {Operation::serve, Operation::call});
       add(made.core, Resource::config, {grant.name + "/", true}, {Operation::read});
@@ -164,7 +168,7 @@ bool obstructs(const Rule& deny, const Rule& core) {
 std::string_view option_of(Grant::Kind kind) {
   constexpr std::array<std::string_view, kGrantKinds> kOptions = {
       "--monitor",    "--gateway",   "--own",   "--produce",      "--consume",    "--serve", "--call", "--configure",
-      "--write-keys", "--read-keys", "--group", "--transactions", "--own-images", "--push",  "--pull"};
+      "--write-keys", "--read-keys", "--group", "--transactions", "--own-images", "--push",  "--pull", "--describe"};
   return kOptions[static_cast<std::size_t>(kind)];
 }
 

@@ -32,12 +32,13 @@ struct Grant {
     own_images,
     push,
     pull,
+    describe,
   };
   Kind kind{};
   std::string name = {};
   friend auto operator<=>(const Grant&, const Grant&) = default;
 };
-inline constexpr std::size_t kGrantKinds = 15;
+inline constexpr std::size_t kGrantKinds = 16;
 using Grants = std::vector<Grant>;
 
 /// `--consume`

@@ -105,6 +105,7 @@ TEST_F(AuthWriteTest, TheDenialOfARepositoryNamesTheOptionsForImages) {
   const std::string orders = repository_rule_name("shop/orders");
   EXPECT_EQ(cure(kToPull, orders), "sluice auth allow anna --pull shop/orders");
   EXPECT_EQ(cure(kToDeleteImages, orders), "sluice auth allow anna --own-images shop/orders");
+  EXPECT_EQ(cure({Resource::topic, Operation::describe_configs}, "t"), "sluice auth allow anna --describe t");
   add({"User:anna", Resource::topic, repository_rule_name("shop/"), true, Operation::write, true});
   EXPECT_EQ(cure(kToPush, orders), "sluice auth forget anna --denied --push 'shop/>'");
 }

@@ -306,6 +306,12 @@ class Users(AuthTest):
 
 
 class Rights(AuthTest):
+    def test_describe_allows_nothing_but_looking(self):
+        self.add("web --describe t")
+        (told,) = self.auth("list web --output json").json()
+        self.assertEqual(told["rights"], ["--describe t"])
+        self.assertEqual({rule["operation"] for rule in told["rules"]}, {"describe", "describe_configs"})
+
     def test_roles_and_everybody_apply_to_a_user(self):
         line = self.add("web")
         self.auth("allow role:shop --own 'shop.>'")
