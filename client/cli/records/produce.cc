@@ -188,6 +188,11 @@ int Producing::look_at_topic(Client& client) {
       return session_.complain(fmt::format("cannot create the topic '{}'", given_.topic), made.error());
     told = admin.describe_topic(given_.topic, session_.timeout()).get();
   }
+  if (!told && told.error().code == ErrorCode::unauthorized) {
+    // A denied description recommends --consume. The denial of this dry run names the option of a producer.
+    const auto tried = admin.create_topic({.name = given_.topic, .validate_only = true}, session_.timeout()).get();
+    if (!tried && tried.error().code == ErrorCode::unauthorized) told = tried.error();
+  }
   if (!told) {
     if (told.error().code == ErrorCode::unknown_topic)
       return session_.complain(fmt::format("there is no topic '{}'", given_.topic),

@@ -306,6 +306,10 @@ class Users(AuthTest):
 
 
 class Rights(AuthTest):
+    def test_a_denied_producer_is_told_only_its_own_option(self):
+        said = self.refused("produce", "t", "x", status=UNAUTHORIZED, says=["allow web --produce t`"], SLUICE_BROKER=self.add("web")).err
+        self.assertNotIn("--consume", said)
+
     def test_describe_allows_nothing_but_looking(self):
         self.add("web --describe t")
         (told,) = self.auth("list web --output json").json()
