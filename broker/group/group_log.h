@@ -77,6 +77,7 @@ class GroupLog final : private RaftOutput {
   Result<void> start();
 
   // ---- Leadership ----
+  const RaftGroup& raft() const { return raft_; }
   bool leads() const { return raft_.role() == RaftRole::leader; }
   /// Leads, and its barrier is applied.
   bool ready() const { return raft_.ready(); }

@@ -16,6 +16,12 @@ constexpr Nanos kMostWaitForOwnCopy = std::chrono::seconds(5);
 constexpr Nanos kMostWaitForLeader = std::chrono::seconds(3);
 /// A busy follower misses a beat now and then. That must not change what clients are told.
 constexpr Millis kListedInSyncFor{600};
+/// A read that meets a change of the leader asks the next one.
+constexpr int kRetriesOfRead = 2;
+
+Error no_majority() {
+  return {Errc::not_ready, "this node reaches no majority of its cluster; retry, or ask another node"};
+}
 
 }  // namespace
 
@@ -90,13 +96,6 @@ Leaders::Leaders(ServiceContext& context, Tell tell)
       [this](const pb::Question& question, QuestionHandlers::Reply done) {
         submit_here(question.submit(), std::move(done));
       });
-  questions.add_for_leader([](const pb::Question& question) { return controller_if(question.catch_up()); },
-                           [this](const pb::Question&, QuestionHandlers::Reply done) {
-                             pb::Answer answer;
-                             if (!context_.shard->replica(kControllerGroup)->ready())
-                               set_error(answer, {Errc::not_ready, "the controller is starting"});
-                             done(std::move(answer));
-                           });
 }
 
 Leaders::~Leaders() {
@@ -111,6 +110,7 @@ void Leaders::changed(RaftGroupId group, const GroupLeadership& own) {
   known.own = own;
   if (context_.nodes != nullptr) report_own(group, known);
   tell_views(group, known);
+  if (group == kControllerGroup) reads_.look();
 }
 
 void Leaders::look_at_replicas() {
@@ -121,6 +121,7 @@ void Leaders::look_at_replicas() {
   }
   for (const RaftGroupId group : std::exchange(without_row_, {})) tell_views(group, groups_[group]);
   name_needed_links(context_);
+  reads_.look();
 }
 
 void Leaders::nodes_changed() {
@@ -179,6 +180,10 @@ bool Leaders::has_caught_up() const {
 /// The callers limit their requests under way, and so this list.
 void Leaders::when_led(UniqueFunction<void()> then) {
   if (waiting_for_leader_.empty() && controller_is_led()) return then();
+  await_leader(std::move(then));
+}
+
+void Leaders::await_leader(UniqueFunction<void()> then) {
   waiting_for_leader_.push_back(std::move(then));
   if (waiting_timer_ == 0) look_for_leader(context_.clock.steady() + kMostWaitForLeader);
 }
@@ -240,21 +245,33 @@ void Leaders::ask(RaftGroupId group, const pb::Question& question, Answered done
 
 void Leaders::catch_up(UniqueFunction<void(Result<void>)> done) {
   if (context_.nodes == nullptr) return done({});
-  const auto no_majority =
-      fail(Errc::not_ready, "this node reaches no majority of its cluster; retry, or ask another node");
-  if (context_.view.is_cut_off()) return done(no_majority);
-  when_led([this, no_majority, done = std::move(done)]() mutable {
-    if (context_.shard->replica(kControllerGroup)->ready()) return done({});
-    if (!is_led_elsewhere(context_, kControllerGroup)) return done(no_majority);
-    pb::Question question;
-    question.set_catch_up(true);
-    ask(kControllerGroup, question, [this, done = std::move(done)](const pb::Answer& answer) mutable {
-      const bool has_all = context_.shard->replica(kControllerGroup)->applied_index() >= LogIndex(answer.applied());
-      if (answer.error().empty() && has_all) return done({});
-      if (context_.view.is_sidelined(context_.options.node)) return done(fail(sidelined_error()));
-      done(fail(Errc::not_ready, "this node's copy of the cluster's tables is behind; retry"));
+  if (context_.view.is_cut_off()) return done(fail(no_majority()));
+  when_led([this, done = std::move(done)]() mutable { ask_for_read_index(kRetriesOfRead, std::move(done)); });
+}
+
+void Leaders::ask_for_read_index(int retries, UniqueFunction<void(Result<void>)> done) {
+  const Replica& own = *context_.shard->replica(kControllerGroup);
+  if (!own.ready() && !is_led_elsewhere(context_, kControllerGroup)) return done(fail(no_majority()));
+  Answered answered = [this, retries, done = std::move(done)](const pb::Answer& answer) mutable {
+    const bool has_all = context_.shard->replica(kControllerGroup)->applied_index() >= LogIndex(answer.applied());
+    if (answer.error().empty() && has_all) return done({});
+    if (context_.view.is_sidelined(context_.options.node)) return done(fail(sidelined_error()));
+    if (context_.view.is_cut_off()) return done(fail(no_majority()));
+    if (!has_all || retries == 0)
+      return done(fail(Errc::not_ready, "this node's copy of the cluster's tables is behind; retry"));
+    await_leader(
+        [this, retries, done = std::move(done)]() mutable { ask_for_read_index(retries - 1, std::move(done)); });
+  };
+  if (own.ready())
+    return reads_.confirm({}, [this, answered = std::move(answered)](pb::Answer answer) mutable {
+      when_applied(std::move(answer), std::move(answered));
     });
-  });
+  // With three voters, this node and the leader are a majority, so the leader needs no round of its own.
+  pb::Question question;
+  question.set_catch_up(true);
+  question.mutable_witness()->set_node(context_.options.node.value);
+  question.mutable_witness()->set_term(own.log().term().value);
+  ask(kControllerGroup, question, std::move(answered));
 }
 
 void Leaders::when_applied(pb::Answer answer, Answered done) {
@@ -264,14 +281,19 @@ void Leaders::when_applied(pb::Answer answer, Answered done) {
     Early late = std::move(early_.extract(early).mapped());
     late.done(late.answer);
   });
-  applied_more(kControllerGroup);
+  pass_on_applied();
 }
 
-/// The answers go through the mailbox. So they come after the rows, which the tables have posted already.
 void Leaders::applied_more(RaftGroupId group) {
   if (group != kControllerGroup || context_.nodes == nullptr) return;
   const Replica* const replica = context_.shard->replica(group);
   if (replica != nullptr && replica->ready()) context_.nodes->tell_commits();
+  pass_on_applied();
+}
+
+/// The answers go through the mailbox. So they come after the rows, which the tables have posted already.
+void Leaders::pass_on_applied() {
+  const Replica* const replica = context_.shard->replica(kControllerGroup);
   while (!early_.empty() && replica != nullptr && early_.begin()->first <= replica->applied_index()) {
     Early due = std::move(early_.extract(early_.begin()).mapped());
     context_.clock.cancel(due.timer);

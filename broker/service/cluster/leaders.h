@@ -14,6 +14,7 @@
 #include "broker/service/cluster/node_reports.h"
 #include "broker/service/cluster/peers.h"
 #include "broker/service/cluster/question_handlers.h"
+#include "broker/service/cluster/read_index.h"
 #include "broker/service/questions.pb.h"
 #include "broker/service/service_context.h"
 
@@ -66,7 +67,8 @@ class Leaders {
   /// Whether the controller's replica has applied what its leader had at the time of a report.
   bool has_caught_up() const;
   void when_led(UniqueFunction<void()> then);
-  /// Calls `done` when the controller's replica has all that any node has acknowledged. Errors: not_ready.
+  /// Calls `done` when the controller's replica has all that any node has acknowledged or shown before this call.
+  /// So a read in `done` is linearizable. Errors: not_ready.
   void catch_up(UniqueFunction<void(Result<void>)> done);
 
   /// Asks the group's leader, which is_led_elsewhere(). If the question is lost, the answer has leadership_lost.
@@ -95,12 +97,16 @@ class Leaders {
   void tell_views(RaftGroupId group, Known& known);
   bool controller_is_led() const;
   void look_for_leader(SteadyTime until);
+  void await_leader(UniqueFunction<void()> then);
+  void ask_for_read_index(int retries, UniqueFunction<void(Result<void>)> done);
   void when_applied(pb::Answer answer, Answered done);
+  void pass_on_applied();
   void submit_here(const pb::Question::Submit& submit, UniqueFunction<void(pb::Answer)> done);
 
   ServiceContext& context_;
   Tell tell_;
   NodeReports reports_;
+  ReadIndex reads_{context_};
   std::map<RaftGroupId, Known> groups_;
   std::set<RaftGroupId> without_row_;  ///< new groups, of which the views are told when their rows have come
   std::multimap<LogIndex, Early> early_;

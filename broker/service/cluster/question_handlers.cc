@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <string>
 
 #include "broker/shard/shard.h"
@@ -49,7 +50,7 @@ void QuestionHandlers::answer(const SharedBytes& bytes, RawReply done) {
 
   Reply answered = [this, asked = find_for_leader(question).first, done = std::move(done)](pb::Answer answer) mutable {
     if (const Replica* const replica = context_.shard->replica(asked))
-      answer.set_applied(replica->applied_index().value);
+      answer.set_applied(std::max(answer.applied(), replica->applied_index().value));
     done(SharedBytes::copy_of(as_bytes(answer.SerializeAsString())));
   };
   if (readable) return answer_as_leader(question, std::move(answered));

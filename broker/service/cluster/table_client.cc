@@ -44,7 +44,8 @@ struct TableClient::Attempt {
 };
 
 void TableClient::update(std::string_view table, Change change, Written done) {
-  if (home() == context_.id && context_.nodes == nullptr)
+  // A leader needs no proof that its rows are the newest, because a deposed one can't commit its write.
+  if (home() == context_.id && (context_.nodes == nullptr || context_.shard->replica(kControllerGroup)->ready()))
     return attempt(std::make_shared<Attempt>(Attempt{*this, std::string(table), std::move(change), std::move(done)}));
   if (home() == context_.id)
     return context_.service<Leaders>().catch_up(

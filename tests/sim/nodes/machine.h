@@ -76,7 +76,9 @@ class Machine {
   NodeLife* life() const { return life_.get(); }
   /// The process has this service on its thread of long requests. Here it is on shard 0, and ends with the life.
   SearchService& search() { return search_ ? *search_ : search_.emplace(life_->api(0).context()); }
-  bool serves() const { return life_ && phase_ == Phase::serving && seams_.scheduler.now() >= paused_until_; }
+  /// It may be paused.
+  bool listens() const { return life_ && phase_ == Phase::serving; }
+  bool serves() const { return listens() && seams_.scheduler.now() >= paused_until_; }
   /// Writes the state of each replica into the log.
   void log_state() const;
   std::uint64_t copies() const { return copies_; }

@@ -300,10 +300,24 @@ void Users::configure() {
         api->rows().write_rows(caller(), {std::string(kConfigTable), {{key, "on"}}},
                                [=](const Result<std::uint64_t>& revision) { outcome(error_in(revision)); });
       },
-      [this] {
+      [this, key] {
         ++setting_;
+        read_setting(key);
         configure();
       });
+}
+
+/// Configuration, discovery and locks share this way. A paused node takes the read before it notices its pause.
+void Users::read_setting(const std::string& key) {
+  for (const Machine* const node : world_.running()) {
+    if (!node->listens() || (node->serves() && !world_.random().one_in(8))) continue;
+    NodeLife* const life = node->life();
+    life->api(0).context().service<Leaders>().catch_up([this, life, key](const Result<void>& newest) {
+      const TableState* const table = life->replica(kControllerGroup).table(kConfigTable);
+      if (newest && (table == nullptr || table->find(key) == nullptr))
+        world_.violate("a linearizable read misses the acknowledged " + key);
+    });
+  }
 }
 
 void Users::check_everything() {

@@ -3,6 +3,7 @@
 // - Producers get an id, and write numbered records to one partition at its leader.
 // - An operator creates, grows, alters and deletes a topic, again and again. The node that has answered shows the change.
 // - A consumer commits rising positions at its coordinator, and a program writes a rising setting.
+//   Then it reads that setting at any node, also at a paused one.
 // - A person searches a topic whose oldest records are being deleted (users_search.cc).
 // - Programs contend for a lock (lock_users.h).
 #pragma once
@@ -66,6 +67,7 @@ class Users {
   void produce(Producer& producer);
   void commit();
   void configure();
+  void read_setting(const std::string& key);
   void read_behind(const Producer& producer);
   void check_records(const Producer& producer, Offset from);
   void begin_searches();
