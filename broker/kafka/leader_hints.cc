@@ -8,10 +8,11 @@ kafka::LeaderIdAndEpoch known_leader(const KafkaCall& call, const TopicInfo& top
   const auto index = static_cast<std::size_t>(partition.value);
   if (partition.value < 0 || index >= topic.partitions.size()) return {};
   const ClusterView& cluster = call.cluster();
-  const NodeId leader = cluster.leadership(topic.partitions[index].group).leader;
+  const GroupLeadership known = cluster.leadership(topic.partitions[index].group);
   const std::optional<LeaderEpoch> epoch = call.broker().leader_epoch(topic, partition);
-  if (leader.value <= 0 || !epoch || !cluster.nodes().contains(leader)) return {};
-  return {leader, *epoch};
+  if (epoch && cluster.nodes().contains(known.leader)) return {known.leader, *epoch};
+  // After an epoch of -1, librdkafka validates its position again, and may skip records that it has not delivered.
+  return {NodeId(-1), topic.partitions[index].epoch_base.plus(static_cast<std::int32_t>(known.term.value))};
 }
 
 GroupReplicas known_replicas(const KafkaCall& call, const TopicInfo& topic, PartitionIndex partition, bool is_led) {

@@ -9,7 +9,8 @@
 
 namespace sluice::broker {
 
-/// The partition's leader and leader epoch; -1 and -1 unless both are known, and the leader's address, too.
+/// The partition's leader and leader epoch. Without a ready leader whose address is known, they are -1 and the last
+/// known epoch, as in Kafka. An unknown partition has -1 and -1.
 kafka::LeaderIdAndEpoch known_leader(const KafkaCall& call, const TopicInfo& topic, PartitionIndex partition);
 
 /// The nodes with replicas of the partition. Without a known leader none counts as in sync.

@@ -132,7 +132,7 @@ TEST_F(ClusterHandlers, APartitionWithoutAReadyLeader) {
   const auto& partition = response.topics.at(0).partitions.at(0);
   EXPECT_EQ(partition.error_code, ErrorCode::leader_not_available);
   EXPECT_EQ(partition.leader_id, NodeId(-1));
-  EXPECT_EQ(partition.leader_epoch, LeaderEpoch(-1));
+  EXPECT_EQ(partition.leader_epoch, LeaderEpoch(5)) << "the last one stays, as in Kafka";
   EXPECT_EQ(response.topics.at(1).error_code, ErrorCode::leader_not_available);
 }
 
