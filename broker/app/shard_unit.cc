@@ -62,6 +62,7 @@ ShardOptions shard_options(const Settings& settings, const NodeIdentity& identit
   options.max_memory_topic_bytes =
       settings.memory_topic_bytes != 0 ? settings.memory_topic_bytes : memory.memory_topic_bytes;
   options.copy_bytes_per_s = settings.cluster_copy_bytes_per_s;
+  options.raft.election_timeout_ms = static_cast<std::uint32_t>(settings.cluster_election_timeout_ms);
   options.spill_bytes = settings.memory_spill_bytes != 0 ? settings.memory_spill_bytes : memory.spill_bytes;
   options.max_unspilled_bytes =
       settings.memory_max_unspilled_bytes != 0 ? settings.memory_max_unspilled_bytes : memory.max_unspilled_bytes;
@@ -93,6 +94,7 @@ ServiceOptions service_options(const Settings& settings, const NodeIdentity& ide
   options.max_partitions = static_cast<std::int32_t>(settings.topics_max_partitions);
   options.groups = all_groups(identity);
   options.hand_back_after = Millis(settings.cluster_hand_back_ms);
+  options.election_timeout = Millis(settings.cluster_election_timeout_ms);
   options.balance.replace_after = Millis(settings.cluster_replace_after_ms);
   options.balance.calm = Millis(settings.cluster_calm_ms);
   options.level = settings.level;

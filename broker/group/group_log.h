@@ -86,6 +86,7 @@ class GroupLog final : private RaftOutput {
   /// Whether this node has taken over from another leader a short time ago. Batches may still be on their way there.
   bool is_new_leader() const;
   Millis led_since() const { return led_since_; }
+  bool set_leader_timeout(Millis timeout) { return raft_.set_leader_timeout(timeout, now()); }
   /// Errors: as RaftGroup::transfer_leadership().
   Result<void> hand_over(NodeId to) { return raft_.transfer_leadership(to, now()); }
 

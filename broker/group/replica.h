@@ -168,6 +168,10 @@ class Replica final : private GroupLog::Events {
   /// Everything appended to the journal up to `sequence` is durable.
   void journal_durable(std::uint64_t sequence) { log_.journal_durable(sequence); }
   void tick() { log_.tick(); }
+  /// As in RaftGroup.
+  void set_leader_timeout(Millis timeout) {
+    if (log_.set_leader_timeout(timeout)) context_.wake();
+  }
   Millis next_timeout() const { return log_.next_timeout(); }
   /// Starts to write what is only in memory to segments, a few logs at a time, unless that is under way. A log's first
   /// spill in this life looks at its files, which blocks: unless it is urgent those go one after the other, a turn

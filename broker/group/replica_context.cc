@@ -18,7 +18,12 @@ bool GroupShared::ready() const { return !stopped && log.ready(); }
 bool GroupShared::is_newest_leader() const {
   // A leader that hands over takes no entries, and its successor may have acknowledged some already.
   if (!ready() || (log.replicated() && !log.takes(0))) return false;
-  const GroupReplicas replicas = log.replicas(Millis(context.raft_options.election_timeout_ms / 2));
+  // Other nodes may have the default election timeout, whatever this one has.
+  const Millis timeout(std::min(context.raft_options.election_timeout_ms, RaftOptions().election_timeout_ms));
+  const GroupReplicas replicas = log.replicas(timeout / 2);
+  // The answers that a leader reads after a pause may be as old as the pause.
+  const auto resumed = log.raft().resumed_at();
+  if (replicas.voters.size() > 1 && resumed && context.clock.steady() < *resumed + timeout) return false;
   const auto is_in_sync = [&](NodeId node) { return std::ranges::binary_search(replicas.in_sync, node); };
   return 2 * std::ranges::count_if(replicas.voters, is_in_sync) > std::ssize(replicas.voters);
 }

@@ -14,8 +14,6 @@ namespace {
 /// Further messages are lost, as they would be with the connection.
 constexpr std::size_t kMostUrgentMessages = 4096;
 constexpr std::size_t kMostAttachedBytes = 1U << 20;
-/// A link without heartbeats sends one BEAT in so many beats.
-constexpr int kSlowBeat = 5;
 /// A node that returns shakes hands with all others at once. If they gave up early, it would get the same work for ever.
 constexpr int kSilencesUntilHello = 5;
 /// ClusterTime counts a clock for two seconds.
@@ -53,12 +51,12 @@ void Link::close(const Error& why) {
   questions_.fail_until(SteadyTime::max(), {Errc::io_error, "the connection to the node has ended"});
 }
 
-void Link::beat() {
+void Link::beat(Millis silence) {
   const SteadyTime now = clock_.steady();
   const int silences = greeted_ || through_ != NodeId() ? 1 : kSilencesUntilHello;
-  const Millis patience = has_newcomer_ ? options_.answer_within : silences * options_.silence;
+  const Millis patience = has_newcomer_ ? options_.answer_within : silences * silence;
   if (greeted_ ? channel_.is_silent_for(patience) : now - made_ > patience)
-    return close({Errc::timed_out, fmt::format("it was silent for {} ms", options_.silence.count())});
+    return close({Errc::timed_out, fmt::format("it was silent for {} ms", silence.count())});
   if (!open()) return;
   if (questions_.waits()) questions_.fail_until(now, {Errc::timed_out, "the node has not answered"});
   const bool retries = std::exchange(lacks_memory_, false);

@@ -50,6 +50,9 @@ struct LinkOptions {
 
 class Link final : private Channel::Events {
  public:
+  /// A link without heartbeats sends one BEAT in so many beats.
+  static constexpr int kSlowBeat = 5;
+
   /// Decides on the node that a valid HELLO names. An error closes the link. With not_found, the node is
   /// told that it was removed. With in_use, it is told that it is a clone.
   using Admit = UniqueFunction<Result<void>(Link&)>;
@@ -95,7 +98,7 @@ class Link final : private Channel::Events {
   void announce();
   void send_beat();
   /// Call this once a beat. It sends a BEAT if one is due, and ends questions and the link if their time is over.
-  void beat();
+  void beat(Millis silence);
   void close(const Error& why);
 
  private:

@@ -257,7 +257,7 @@ void Links::beat() {
   for (Link& link : links_) {
     link.set_own_reach(reach_);
     link.set_own_window(window_bytes_);
-    link.beat();
+    link.beat(silence_);
   }
   const SteadyTime now = clock_.steady();
   for (auto at = members_.begin(); at != members_.end();) {
@@ -279,7 +279,7 @@ void Links::beat() {
     }
     ++at;
   }
-  std::erase_if(relays_, [this](const auto& relay) { return relay->is_over(2 * options_.silence); });
+  std::erase_if(relays_, [this](const auto& relay) { return relay->is_over(2 * silence_); });
   std::erase_if(links_, [](const Link& link) { return link.closed(); });
 }
 

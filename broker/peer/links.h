@@ -11,6 +11,7 @@
 // lost. Thread safety: the shard's thread.
 #pragma once
 
+#include <algorithm>
 #include <list>
 #include <map>
 #include <optional>
@@ -53,6 +54,9 @@ class Links final : public Peers {
   std::set<NodeId> cloned() const override;
   void announce() override;
   void tell_commits() override;
+  void tolerate_pauses(Millis longest) override {
+    silence_ = std::max(options_.silence, longest + Link::kSlowBeat * options_.beat);
+  }
 
   /// The shards to which a link is open.
   std::vector<PeerShard> linked() const;
@@ -114,6 +118,7 @@ class Links final : public Peers {
   const LinkSeams seams_;
   Clock& clock_ = seams_.clock;
   DialPeer dial_;
+  Millis silence_ = options_.silence;  ///< that ends an open link
   std::map<NodeId, PeerAddress> peers_;
   std::set<NodeId> removed_;             ///< they are not in `peers_`
   std::map<PeerShard, Member> members_;  ///< the shards that are needed or linked

@@ -144,6 +144,7 @@ peer::pb::Node encode_report(const NodeReport& report) {
   header.set_stopping(report.stopping);
   header.set_full(report.faults.disk_full);
   header.set_slow(report.faults.disk_slow);
+  header.set_election_timeout_ms(static_cast<std::uint32_t>(report.faults.election_timeout.count()));
   for (const RaftGroupId group : report.faults.damaged) header.add_damaged(group.value);
   header.set_clock_ahead_minutes(static_cast<std::int32_t>(report.faults.clock_ahead.count()));
   for (const NodeId node : report.faults.unlinked) header.add_unlinked(node.value);
@@ -170,6 +171,7 @@ NodeReport decode_report(const peer::pb::Node& header) {
   };
   NodeReport report{{}, header.stopping(), {header.full(), header.slow()}};
   for (const std::uint32_t group : header.damaged()) report.faults.damaged.emplace(group);
+  report.faults.election_timeout = Millis(header.election_timeout_ms());
   report.faults.clock_ahead = std::chrono::minutes(header.clock_ahead_minutes());
   for (const std::int32_t node : header.unlinked()) report.faults.unlinked.emplace(node);
   for (const std::int32_t node : header.cloned()) report.faults.cloned.emplace(node);

@@ -11,6 +11,7 @@ namespace {
 
 constexpr unsigned short kCapacity = 65535;  // disables the core's own check of disk space
 constexpr Millis kNever = std::chrono::hours(1);
+constexpr std::uint32_t kBeatsOfPause = 6;
 constexpr std::uint32_t kMostBackOff = 8;  // of the election timeout
 
 raft_snapshot_metadata to_core(const SnapshotMeta& snapshot) {
@@ -278,11 +279,25 @@ void RaftGroup::Core::claim_next_term(Millis now) {
 /// The core counts the contacts since its previous tick, however long ago that was. So a leader that stood still gets
 /// the tick that it missed. The tick at the present time then finds no contact.
 void RaftGroup::Core::notice_pause(Millis now) {
-  if (role() != RaftRole::leader || now - now_ <= Millis(options_.election_timeout_ms)) return;
+  if (role() != RaftRole::leader) return;
+  if (now - now_ > Millis(kBeatsOfPause * options_.heartbeat_ms)) resumed_at_ = now;
+  if (now - now_ <= Millis(leader_timeout_ms_)) return;
   for (const Millis time : {now_ + Millis(1), now}) {
     raft_event timeout = event(RAFT_TIMEOUT, time);
     if (role() == RaftRole::leader) must_step(timeout, {}, "note a pause");
   }
+}
+
+bool RaftGroup::Core::set_leader_timeout(Millis timeout, Millis now) {
+  const auto wanted = std::max(static_cast<std::uint32_t>(timeout.count()), options_.election_timeout_ms);
+  if (std::exchange(leader_timeout_ms_, wanted) == wanted || leader() == NodeId()) return false;
+  raft_set_election_timeout(&raft_, wanted);
+  // A shorter timeout may be over on all followers at once. Its random part stays ahead, so that they don't split the vote.
+  if (role() == RaftRole::follower && now > Millis(wanted)) {
+    now_ = std::max(now_, now);
+    raft_.election_timer_start = std::max(raft_.election_timer_start, static_cast<raft_time>(now.count()) - wanted);
+  }
+  return true;
 }
 
 /// A vote takes the candidate's sync and then the voter's. With a fixed time-out, slow disks would never elect anybody.

@@ -55,6 +55,10 @@ class RaftGroup::Core {
   std::optional<RaftMessage> heartbeat(NodeId server, Millis now);
   std::optional<LogIndex> acknowledged_by(NodeId server) const;
 
+  bool set_leader_timeout(Millis timeout, Millis now);
+  bool is_term_planned() const { return planned_term_ == term(); }
+  std::optional<Millis> resumed_at() const { return resumed_at_; }
+
   RaftRole role() const;
   bool ready() const;
   bool failed() const { return failed_; }
@@ -148,6 +152,8 @@ class RaftGroup::Core {
   bool started_ = false, failed_ = false, stepping_ = false;
   Millis now_{0};
   Millis last_tick_{-1};
+  std::uint32_t leader_timeout_ms_ = options_.election_timeout_ms;
+  std::optional<Millis> resumed_at_;
   Standing standing_;
   HandOver hand_over_;
   HardStateGate gate_;
@@ -159,7 +165,7 @@ class RaftGroup::Core {
   Millis leader_heard_{0};
   Term leader_term_;  ///< of the last leader whose message the core took
   LogIndex commit_, given_, applied_;
-  Term barrier_term_, claimed_term_;
+  Term barrier_term_, claimed_term_, planned_term_;
   LogIndex barrier_index_;
   std::vector<raft_entry> scratch_;
 };

@@ -31,9 +31,9 @@ void RaftGroup::Core::publish_standing() {
   const Standing standing{role(), term(), leader()};
   if (standing == standing_) return;
   if (standing.role != RaftRole::leader) tail_.clear();
-  standing_ = standing;
-  if (standing.leader != NodeId() && raft_.election_timeout != options_.election_timeout_ms)
-    raft_set_election_timeout(&raft_, options_.election_timeout_ms);
+  const bool was_led = std::exchange(standing_, standing).leader != NodeId(), is_led = standing.leader != NodeId();
+  const std::uint32_t timeout_ms = is_led ? leader_timeout_ms_ : options_.election_timeout_ms;
+  if ((is_led || was_led) && raft_.election_timeout != timeout_ms) raft_set_election_timeout(&raft_, timeout_ms);
   output_.role_changed(standing.role, standing.term, standing.leader);
 }
 
@@ -141,6 +141,7 @@ void RaftGroup::Core::release_appends() {
 }
 
 void RaftGroup::Core::send(RaftMessage message) {
+  if (message.kind == RaftMessage::Kind::timeout_now) planned_term_ = message.term.next();
   if (gate_.must_hold()) {
     gate_.hold(std::move(message));
   } else {

@@ -120,6 +120,7 @@ void RaftGroup::Core::receive(RaftMessage message, Millis now) {
       // The core would lead the current term, which this term's
       // leader may still lead. tick() handles this case correctly.
       if (sole_voter()) return;
+      planned_term_ = message.term.next();
       break;
     default: break;
   }

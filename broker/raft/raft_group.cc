@@ -34,6 +34,9 @@ Result<void> RaftGroup::transfer_leadership(NodeId to, Millis now) { return core
 
 std::optional<RaftMessage> RaftGroup::heartbeat(NodeId server, Millis now) { return core_->heartbeat(server, now); }
 std::optional<LogIndex> RaftGroup::acknowledged_by(NodeId server) const { return core_->acknowledged_by(server); }
+bool RaftGroup::set_leader_timeout(Millis timeout, Millis now) { return core_->set_leader_timeout(timeout, now); }
+bool RaftGroup::is_term_planned() const { return core_->is_term_planned(); }
+std::optional<Millis> RaftGroup::resumed_at() const { return core_->resumed_at(); }
 RaftRole RaftGroup::role() const { return core_->role(); }
 bool RaftGroup::ready() const { return core_->ready(); }
 bool RaftGroup::failed() const { return core_->failed(); }

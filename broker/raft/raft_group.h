@@ -199,6 +199,14 @@ class RaftGroup {
   /// not_leader, busy, invalid_argument (`to` is no other voter).
   Result<void> transfer_leadership(NodeId to, Millis now);
 
+  /// Sets the election timeout for the times in which a leader is known. Elections keep that of the options, which is also
+  /// the least. Returns whether next_timeout() may have changed.
+  bool set_leader_timeout(Millis timeout, Millis now);
+  /// Whether a hand-over has begun the present term, as far as this replica took part in it.
+  bool is_term_planned() const;
+  /// The last time at which this replica, as a leader, found that it had stood still for several heartbeats.
+  std::optional<Millis> resumed_at() const;
+
   RaftRole role() const;
   /// Whether this replica leads, and its own barrier is applied.
   bool ready() const;

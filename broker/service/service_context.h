@@ -125,6 +125,7 @@ struct ServiceOptions {
   QueueOptions queues = {};
   std::uint64_t telemetry_percent = 20;  ///< of the disk
   BalanceOptions balance = {};
+  Millis election_timeout{300};
   Millis mesh_certificate_lifetime = std::chrono::hours(24);
 };
 

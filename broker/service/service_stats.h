@@ -31,7 +31,8 @@ struct ServiceStats {
   std::uint64_t fetched_bytes = 0;
   std::uint64_t split_fallbacks = 0;  ///< requests whose part of a split had no server
   TransactionStats transactions;
-  ReachedLimit reached_limit;  ///< the latest one
+  ReachedLimit reached_limit;                                        ///< the latest one
+  std::uint64_t elections = 0, pauses = 0, election_timeout_ms = 0;  ///< only in a cluster (cluster/elections.h)
 };
 
 }  // namespace sluice::broker

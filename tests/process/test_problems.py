@@ -10,7 +10,7 @@ from native_client import NativeClient
 from nodes import NodesTest
 
 SETTINGS = {"http.listen": "127.0.0.1:0", "metrics.listen": "127.0.0.1:0", "groups.stuck_ms": "1000", "groups.initial_delay_ms": "0"}
-OF_THE_MACHINE = {"disk_nearly_full", "data_not_on_disk", "writes_slow"}  # no test makes these
+OF_THE_MACHINE = {"disk_nearly_full", "data_not_on_disk", "writes_slow", "elections_frequent"}  # no test makes these
 WARNINGS, UNAUTHORIZED = 3, 78
 
 

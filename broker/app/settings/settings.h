@@ -48,6 +48,7 @@ struct Settings {
   std::int64_t cluster_replace_after_ms = 900'000;
   std::int64_t cluster_calm_ms = 600'000;
   std::int64_t cluster_hand_back_ms = 30'000;
+  std::int64_t cluster_election_timeout_ms = 300;
   std::int64_t cluster_downgrade_ms = 86'400'000;
   std::uint32_t level = kLevel;  ///< no setting: tests raise it to get a newer release
   std::string environment = "default";

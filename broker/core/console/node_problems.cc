@@ -139,6 +139,13 @@ struct Finder {
     if (node.faults.clock_ahead.count() != 0)
       add(Severity::warning, "clock_wrong", "the clock is a minute or more from those of the other nodes",
           "look at the time service (`timedatectl`); `sluice cluster status` shows the difference");
+    if (node.faults.causes_elections)
+      add(Severity::warning, "elections_frequent",
+          fmt::format("the broker often stands still or loses its majority, which has caused elections. The election "
+                      "timeout has grown to {} ms",
+                      node.faults.election_timeout.count()),
+          "look for a lack of CPU, for swapping and for a faulty network; if that can't be changed, raise "
+          "cluster.election_timeout_ms on all nodes");
     if (std::ranges::count(health.faults, "node_cloned", &ClusterHealth::Fault::code) > 0)
       add(Severity::warning, "node_cloned", "two processes have run as the same node, and the second one was ended",
           "`sluice cluster status` shows the address of the one that stays; empty the other's data directory");

@@ -194,6 +194,12 @@ constexpr std::array kShardMetrics{
     ShardMetric{"sluice_damaged_segments", "Segments that wait for a repair or a trim.", kGauge,
                 SLUICE_OF_SHARD(s.shard.damage.damaged_segments)},
     // Groups.
+    ShardMetric{"sluice_raft_election_timeout_seconds", "The election timeout in use; 0 on a single node.", kGauge,
+                SLUICE_OF_SHARD(static_cast<double>(s.services.election_timeout_ms) / 1000)},
+    ShardMetric{"sluice_raft_elections_total", "Elections that this node has won. Planned hand-overs do not count.",
+                kCounter, SLUICE_OF_SHARD(s.services.elections)},
+    ShardMetric{"sluice_raft_pauses_total", "Times that this shard of a cluster stood still for about 300 ms or more.",
+                kCounter, SLUICE_OF_SHARD(s.services.pauses)},
     ShardMetric{"sluice_raft_groups", "Raft groups with a replica here.", kGauge, SLUICE_OF_SHARD(s.shard.groups)},
     ShardMetric{"sluice_raft_groups_led", "Raft groups that are led here and serve.", kGauge,
                 SLUICE_OF_SHARD(s.shard.groups_led)},

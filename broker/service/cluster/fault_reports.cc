@@ -1,5 +1,6 @@
 #include "broker/service/cluster/fault_reports.h"
 
+#include "broker/service/cluster/leaders.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/log.h"
 
@@ -9,6 +10,7 @@ void FaultReports::look() {
   NodeFaults faults = context_.shard->look_for_faults();
   faults.unlinked = context_.nodes->unlinked();
   faults.cloned = context_.nodes->cloned();
+  context_.service<Leaders>().elections().add_faults(faults);
   // A file system that hangs may block the first shard's thread. This shard must hand over anyway.
   if (faults.disk_slow && context_.id != ShardId(0)) {
     NodeFaults known = context_.view.faults(context_.options.node);

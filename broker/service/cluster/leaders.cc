@@ -107,6 +107,7 @@ Leaders::~Leaders() {
 
 void Leaders::changed(RaftGroupId group, const GroupLeadership& own) {
   Known& known = groups_[group];
+  if (context_.nodes != nullptr) elections_.changed(group, known.own, own);
   known.own = own;
   if (context_.nodes != nullptr) report_own(group, known);
   tell_views(group, known);

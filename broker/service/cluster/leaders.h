@@ -10,6 +10,7 @@
 #include <set>
 
 #include "broker/core/commands.h"
+#include "broker/service/cluster/elections.h"
 #include "broker/service/cluster/known_leader.h"
 #include "broker/service/cluster/node_reports.h"
 #include "broker/service/cluster/peers.h"
@@ -78,6 +79,7 @@ class Leaders {
   /// As in PeerService.
   NodeReport report() const;
   NodeReports& reports() { return reports_; }
+  Elections& elections() { return elections_; }
 
  private:
   struct Known {
@@ -107,6 +109,7 @@ class Leaders {
   Tell tell_;
   NodeReports reports_;
   ReadIndex reads_{context_};
+  Elections elections_{context_};
   std::map<RaftGroupId, Known> groups_;
   std::set<RaftGroupId> without_row_;  ///< new groups, of which the views are told when their rows have come
   std::multimap<LogIndex, Early> early_;

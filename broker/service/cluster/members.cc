@@ -162,6 +162,7 @@ void Members::tick() {
     return peer.first != context_.options.node && !peer.second.removed;
   };
   context_.shard->cluster_time().look(context_.clock, std::ranges::none_of(peers_, is_other));
+  leaders_.elections().look();
   faults_.look();
   leaders_.look_at_replicas();
   look_at_growth();

@@ -68,6 +68,8 @@ class Peers {
   virtual void announce() = 0;
   /// Sends the controller's heartbeats at once, so that followers apply what is committed.
   virtual void tell_commits() = 0;
+  /// Keeps the links to a node that stands still for so long.
+  virtual void tolerate_pauses(Millis longest) = 0;
 
  protected:
   ~Peers() = default;

@@ -71,6 +71,11 @@ TEST(NodeProblems, EachHasItsThreshold) {
       {"partitions_stopped!", as_it_is, [](NodeFacts& node) { node.shards[0].damaged_segments = 1; }},
       {"partitions_stopped!", as_it_is, [](NodeFacts& node) { node.shards[0].stopped_partitions = 1; }},
       {"groups_without_leader!", as_it_is, [](NodeFacts& node) { node.shards[1].raft_groups_led = 3; }},
+      {"elections_frequent", [](NodeFacts& node) { node.cluster.members.resize(3); },
+       [](NodeFacts& node) {
+         node.cluster.members.resize(3);
+         node.faults.causes_elections = true;
+       }},
       {"nodes_down", [](NodeFacts& node) { node.cluster.members.resize(2); },
        [](NodeFacts& node) { node.cluster.members.emplace_back().down = true; }},
       {"telemetry_budget_used_up", as_it_is, [](NodeFacts& node) { node.telemetry_is_used_up = true; }},

@@ -72,6 +72,7 @@ class LogFiguresTest : public ::testing::Test, private Peers {
   std::set<NodeId> cloned() const override { return {}; }
   void announce() override {}
   void tell_commits() override {}
+  void tolerate_pauses(Millis) override {}
 
   std::vector<UniqueFunction<void(Result<SharedBytes>)>> unanswered_;
 };

@@ -12,7 +12,7 @@ from http_service import HttpService
 
 REAL_TIMES = os.environ.get("SLUICE_TEST_TIMES") == "real"
 ALERT_LIMIT_S = 200 if REAL_TIMES else LIMIT_S
-OF_THE_MACHINE = ("disk_nearly_full", "data_not_on_disk", "writes_slow", "disk_slow")
+OF_THE_MACHINE = ("disk_nearly_full", "data_not_on_disk", "writes_slow", "disk_slow", "elections_frequent")
 
 
 def unpacked(program):
