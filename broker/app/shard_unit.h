@@ -103,6 +103,8 @@ class ShardUnit final : public MetricsSource {
   /// Reports how the node is, and the problems of the cluster that `rights` allow. It asks all shards and all nodes.
   /// If a shard does not answer in kStatusLimit, the report says so.
   void status(const Access& rights, ProblemScope scope, UniqueFunction<void(NodeStatus)> done);
+  /// The status with only the problems that this node finds by itself.
+  void own_status(UniqueFunction<void(NodeStatus)> done);
   // MetricsSource
   void collect(UniqueFunction<void(NodeSnapshot)> done) override;
   void partition_values(const PartitionCursor& from, std::size_t most, PartitionFigure figure,
@@ -138,8 +140,6 @@ class ShardUnit final : public MetricsSource {
                    UniqueFunction<void(NodeSnapshot, NodeStatus)> done);
   /// Only for the first shard of a node without the platform's thread.
   Survey& own_survey();
-  /// The status with only the problems that this node finds by itself.
-  void own_status(UniqueFunction<void(NodeStatus)> done);
   void walk_connections(const pb::ConsoleQuestion& question, ConsoleAnswered done);
   ShardSnapshot snapshot();
   /// The facts about the node that this shard knows without asking others.

@@ -37,6 +37,11 @@ bool is_on_network(const std::string& listen) {
   return address && !address->host.starts_with("127.") && address->host != "::1" && address->host != "localhost";
 }
 
+bool follows_from_missing_links(const Problem& problem) {
+  return problem.code == "groups_without_leader" || problem.code == "nodes_down" || problem.code == "node_replaced" ||
+         problem.code == "link_broken" || problem.code == "replicas_behind";
+}
+
 }  // namespace
 
 NodeFacts ShardUnit::facts_behind(const NodeSnapshot& node, const NodeStatus& status) {
@@ -57,6 +62,7 @@ NodeFacts ShardUnit::facts_behind(const NodeSnapshot& node, const NodeStatus& st
   }
   facts.connections.limit = status.max_connections;
   facts.cluster = node.cluster;
+  services_.members().lasting_faults().filter(facts.cluster);
   facts.faults = services_.cluster().faults(identity_.node);
   facts.data_dir = settings_.data_dir;
   facts.journal_dir = settings_.journal_dir;
@@ -131,7 +137,12 @@ NodeStatus ShardUnit::status_of(const NodeSnapshot& node) {
 }
 
 void ShardUnit::own_status(UniqueFunction<void(NodeStatus)> done) {
-  ask_threads(false, [this, done = std::move(done)](const NodeSnapshot& node) mutable { done(status_of(node)); });
+  ask_threads(false, [this, done = std::move(done)](const NodeSnapshot& node) mutable {
+    NodeStatus own = status_of(node);
+    if (links_ && services_.members().lasting_faults().is_starting())
+      std::erase_if(own.problems, follows_from_missing_links);
+    done(std::move(own));
+  });
 }
 
 void ShardUnit::status(const Access& rights, ProblemScope scope, UniqueFunction<void(NodeStatus)> done) {

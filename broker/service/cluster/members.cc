@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "broker/core/balance/cluster_plan.h"
+#include "broker/core/cluster/cluster_health.h"
 #include "broker/core/cluster/levels.h"
 #include "broker/core/tables/table_feed.h"
 #include "broker/service/cluster/own_replicas.h"
@@ -20,6 +21,8 @@ namespace {
 constexpr Nanos kMembersTick = std::chrono::milliseconds(100);
 /// A connection that is made again at once does not count.
 constexpr Nanos kDownAfter = std::chrono::milliseconds(250);
+/// After a start or a join, a missing link is no news for the log.
+constexpr Nanos kFirstLinkWithin = std::chrono::seconds(5);
 constexpr Nanos kReplaceableAfter = std::chrono::seconds(10), kServesWithoutLeaderAfter = std::chrono::seconds(5);
 /// A single slow sync sidelines a node for a shorter time.
 constexpr Nanos kClientsLeaveAfter = std::chrono::seconds(5);
@@ -165,6 +168,8 @@ void Members::tick() {
   leaders_.elections().look();
   faults_.look();
   leaders_.look_at_replicas();
+  if (ticks_++ % (LastingFaults::kLookEvery / kMembersTick) == 0)
+    lasting_.look(health_of(context_.view, context_.options.node));
   look_at_growth();
   sidelined_ticks_ = context_.view.is_sidelined(context_.options.node) ? sidelined_ticks_ + 1 : 0;
   if (sidelined_ticks_ == kClientsLeaveAfter / kMembersTick) seams_.send_clients_away();
@@ -190,13 +195,17 @@ void Members::look_at_nodes() {
   const NodeId self = context_.options.node;
   for (const auto& [id, peer] : peers_) {
     const bool reachable = id == self || context_.nodes->reachable(id, kControllerGroup);
-    SteadyTime& reached = reached_.try_emplace(id, now).first->second;
-    if (reachable) reached = now;
-    const bool down = !reachable && (now - reached >= kDownAfter || context_.view.is_down(id));
-    if (down == context_.view.is_down(id)) continue;
-    if (down && !peer.removed) log_warn("node {} at {} is down, or can't be reached", id.value, peer.host);
-    if (!down) log_info("node {} at {} is up", id.value, peer.host);
-    tell_(id, down);
+    Contact& contact = contacts_.try_emplace(id, Contact{now}).first->second;
+    if (reachable) contact.reached = now;
+    contact.had_link |= reachable;
+    const bool down = !reachable && (now - contact.reached >= kDownAfter || context_.view.is_down(id));
+    if (down != context_.view.is_down(id)) tell_(id, down);
+    const bool is_missed = down && (contact.had_link || now - contact.reached >= kFirstLinkWithin);
+    if (peer.removed || std::exchange(contact.is_logged_down, is_missed) == is_missed) continue;
+    if (is_missed)
+      log_warn("node {} at {} is down, or can't be reached", id.value, peer.host);
+    else
+      log_info("node {} at {} is up", id.value, peer.host);
   }
   was_in_sync_ = was_in_sync_ || is_in_sync();
 }
@@ -369,8 +378,8 @@ void Members::admit(const std::string& row, UniqueFunction<void(pb::Answer)> don
         if (!announced_) return fail(Errc::not_ready, "the controller is starting");
         if (auto known = check_level(level_, node->level); !known) return fail(Errc::config, known.error().message);
         std::set<NodeId> silent;
-        for (const auto& [other, reached] : reached_)
-          if (context_.clock.steady() - reached >= kReplaceableAfter) silent.insert(other);
+        for (const auto& [other, contact] : contacts_)
+          if (context_.clock.steady() - contact.reached >= kReplaceableAfter) silent.insert(other);
         auto changed = admit_node(rows, *node, silent, level_);
         if (changed) *id = changed->front().id;
         return changed;

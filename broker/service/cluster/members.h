@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "broker/core/cluster/lasting_faults.h"
 #include "broker/core/cluster/node_changes.h"
 #include "broker/service/cluster/fault_reports.h"
 #include "broker/service/cluster/leaders.h"
@@ -58,6 +59,8 @@ class Members final : public PeerService {
   /// Gives one of this shard's groups to its preferred leader at once. Errors: not_ready, leadership_lost.
   void hand_back(RaftGroupId group, Done done);
 
+  const LastingFaults& lasting_faults() const { return lasting_; }
+
   // ---- On the controller's shard ----
 
   /// Writes this node's addresses into its row. In a new cluster it also adds `_cluster` as a topic that clients can
@@ -102,6 +105,10 @@ class Members final : public PeerService {
   void refused_as_clone(NodeId by) override;
 
  private:
+  struct Contact {
+    SteadyTime reached{0};  ///< when there last was a link, or else when the node became known
+    bool had_link = false, is_logged_down = false;
+  };
   bool on_controller_shard() const { return context_.id == context_.shard_of(kControllerGroup); }
   void take_row(const std::optional<std::string>& value, std::uint64_t revision);
   void take_level(const std::optional<std::string>& value);
@@ -123,17 +130,18 @@ class Members final : public PeerService {
   TableClient& tables_;
   UniqueFunction<void(NodeId, bool)> tell_;
   FaultReports faults_{context_};
+  LastingFaults lasting_;
   const std::unique_ptr<Steering> steering_;
   MemberSeams seams_;
   std::unique_ptr<OwnReplicas> replicas_;  ///< from connect() on
   std::map<NodeId, PeerAddress> peers_;    ///< this node is one of them
-  std::map<NodeId, SteadyTime> reached_;   ///< when there last was a link to each node
-  std::uint32_t level_ = 0;                ///< of the cluster
+  std::map<NodeId, Contact> contacts_;
+  std::uint32_t level_ = 0;  ///< of the cluster
   SteadyTime connected_at_{0};
   Clock::TimerId timer_ = 0;
   UniqueFunction<void()> announce_again_;
   bool is_alone_ = true;
-  std::int64_t sidelined_ticks_ = 0;
+  std::int64_t ticks_ = 0, sidelined_ticks_ = 0;
   bool announced_ = false, was_in_sync_ = false, ends_removal_ = false, raises_level_ = false;
 };
 

@@ -1,0 +1,38 @@
+#include "broker/core/cluster/lasting_faults.h"
+
+#include <algorithm>
+
+#include "broker/core/cluster/cluster_health.h"
+
+namespace sluice::broker {
+namespace {
+
+bool is_of_link(const ClusterHealth::Fault& fault) { return fault.code == "link_broken"; }
+bool is_absent_newcomer(const ClusterHealth::Member& member) { return member.down && member.row.joining(); }
+
+}  // namespace
+
+void LastingFaults::look(const ClusterHealth& health) {
+  const auto count = [](int& left, bool is_found, int looks) { left = is_found ? std::max(left - 1, 0) : looks; };
+  // A node that returns gets some time to catch up.
+  const bool are_all_up =
+      std::ranges::none_of(health.members, [](const auto& one) { return one.down && !one.replaced; });
+  count(leaderless_, health.without_leader > 0, kLooksOfHandOver);
+  count(behind_, health.lacking_replicas > 0 && health.without_leader == 0 && are_all_up, kLooksOfStart);
+  count(unlinked_, std::ranges::any_of(health.faults, is_of_link), kLooksOfStart);
+  count(joining_, std::ranges::any_of(health.members, is_absent_newcomer), kLooksOfStart);
+  count(starting_, !health.whole, 0);
+}
+
+void LastingFaults::filter(ClusterHealth& health) const {
+  for (ClusterHealth::Member& member : health.members)
+    if (joining_ > 0 && is_absent_newcomer(member)) member.down = member.replaced = false;
+  // A node that stops in order has no group left when it is down. So these groups have lost their leader by a failure.
+  const bool has_failure =
+      std::ranges::any_of(health.members, [](const auto& one) { return one.down && !one.replaced; });
+  if (leaderless_ > 0 && !has_failure) health.without_leader = 0;
+  if (behind_ > 0) health.lacking_replicas = 0;
+  if (unlinked_ > 0) std::erase_if(health.faults, is_of_link);
+}
+
+}  // namespace sluice::broker

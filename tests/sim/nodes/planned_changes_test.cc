@@ -1,0 +1,42 @@
+// The problems that the nodes report while an operator restarts them, and when a fault lasts.
+#include <set>
+
+#include "tests/sim/nodes/quiet_trio.h"
+
+namespace sluice::broker::sim {
+namespace {
+
+struct PlannedChanges : QuietTrio {
+  using Codes = std::set<std::string>;
+
+  /// Returns the cluster's problems that any node reports meanwhile.
+  Codes problems_during(Millis time) {
+    const auto seen = std::make_shared<Codes>();
+    for (const SteadyTime end = scheduler_.now() + time; scheduler_.now() < end; step())
+      for (const Machine* const node : running())
+        if (!node->life()->api(0).context().draining)
+          node->life()->unit(0).own_status([seen](const NodeStatus& status) {
+            for (const char* const code : {"groups_without_leader", "link_broken", "replicas_behind", "nodes_down"})
+              if (std::ranges::count(status.problems, code, &Problem::code) > 0) seen->insert(code);
+          });
+    return *seen;
+  }
+};
+
+TEST_F(PlannedChanges, ARestartShowsOnlyThatTheNodeIsDown) {
+  Machine& node = controller();
+  node.stop();
+  EXPECT_EQ(problems_during(Millis(3'000)), Codes{"nodes_down"});
+  node.boot();
+  EXPECT_EQ(problems_during(Millis(4'000)), Codes{"nodes_down"});
+  await_whole();
+}
+
+TEST_F(PlannedChanges, AFaultThatLastsIsAProblem) {
+  network_.block(machines_[0]->owner(), machines_[1]->owner());
+  run_for(Millis(6'000));
+  EXPECT_EQ(problems_during(Millis(100)), Codes{"link_broken"});
+}
+
+}  // namespace
+}  // namespace sluice::broker::sim
