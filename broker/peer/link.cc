@@ -51,6 +51,12 @@ void Link::close(const Error& why) {
   questions_.fail_until(SteadyTime::max(), {Errc::io_error, "the connection to the node has ended"});
 }
 
+void Link::dismiss() {
+  greeted_ = false;
+  dismisses_ = hello_due_ = true;
+  channel_.want_to_write();
+}
+
 void Link::beat(Millis silence) {
   const SteadyTime now = clock_.steady();
   const int silences = greeted_ || through_ != NodeId() ? 1 : kSilencesUntilHello;
@@ -192,6 +198,8 @@ Result<void> Link::received(const native::Frame& frame) {
   if (frame.kind == peer::kRaft) return take_messages(frame);
   if (frame.kind == peer::kAsk) return questions_.take_question(frame);
   if (frame.kind == peer::kAnswer) return questions_.take_answer(frame);
+  if (peer::pb::Hello hello; frame.kind == peer::kHello && native::parse_header(frame, hello) && hello.dismisses())
+    return take_hello(frame);
   if (frame.kind == peer::kNode) return take_node(frame);
   return {};
 }

@@ -99,6 +99,8 @@ class Link final : private Channel::Events {
   void send_beat();
   /// Call this once a beat. It sends a BEAT if one is due, and ends questions and the link if their time is over.
   void beat(Millis silence);
+  /// Tells the other side of an open link that it was removed from the cluster. The link takes nothing more, and ends.
+  void dismiss();
   void close(const Error& why);
 
  private:

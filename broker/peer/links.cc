@@ -44,6 +44,11 @@ void Links::set_peer(const PeerAddress& peer) {
   for (auto at = members_.lower_bound({peer.id, kFirstShard}); at != members_.end() && at->first.node == peer.id;) {
     auto& [to, member] = *at;
     member.direct.pause = member.detour.pause = Nanos(0);
+    // Otherwise the removed node would see an outage until it dials again.
+    if (is_removed && member.direct.open()) {
+      if (member.guess.link == member.direct.link) member.guess.link = nullptr;
+      std::exchange(member.direct.link, nullptr)->dismiss();
+    }
     if (is_removed)
       hang_up(member, "it was removed");
     else if (is_needed(to, member))

@@ -35,7 +35,7 @@ bool may_be_handing_over(const ClusterReport& status) {
          });
 }
 
-/// The others hang up on a removed node a moment before it learns why, and ends. Until then it sees an outage.
+/// Releases up to 0.3.0 hang up on a removed node a moment before it learns why. Until then it sees an outage.
 bool may_be_of_removed_node(const ClusterReport& status) {
   return status.groups_without_leader > 0 && std::ranges::any_of(status.members, [](const ClusterMember& member) {
            return member.state == "leaving" && member.replicas <= 1;

@@ -224,6 +224,12 @@ TEST_F(TwoNodes, ARemovedNodeIsToldSoWhateverItsShards) {
   EXPECT_TRUE(one_.links.unlinked().empty());
 }
 
+TEST_F(TwoNodes, ARemovedNodeIsToldSoBeforeItLosesItsLink) {
+  two_.links.set_peer({.id = NodeId(1), .removed = true});
+  network_.scheduler().run_for(Millis(100));
+  EXPECT_EQ(one_.service.dismissals, 1);
+}
+
 TEST_F(TwoNodes, ALateDetourDoesNotReplaceTheDirectLink) {
   const LinkOptions same_process = options(2);
   const auto waiting = ask();
