@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "broker/api/caller.h"
 #include "broker/core/console/problem.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/histogram.h"
@@ -56,6 +57,7 @@ struct ClusterChange {
   What what = What::invite;
   NodeId node = {};             ///< of `drain`, `undrain` and `remove`
   std::string invitation = {};  ///< of `join`
+  CallerPtr caller = {};
 };
 struct ClusterChanged {
   std::string invitation = {};  ///< of `invite`

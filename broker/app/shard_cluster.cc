@@ -6,6 +6,7 @@
 #include "broker/app/shard_unit.h"
 #include "broker/service/balance/balancer.h"
 #include "broker/service/cluster/on_shard.h"
+#include "broker/service/tables/row_checks.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
@@ -74,16 +75,18 @@ void ShardUnit::change_cluster(ClusterChange change, UniqueFunction<void(Result<
   const auto answer = [this, number = last_change_](Result<ClusterChanged> outcome) {
     changes_.extract(number).mapped()(std::move(outcome));
   };
+  RowAttributes author = attributes_of(*std::exchange(change.caller, nullptr));
   if (of_process) return change_process_(std::move(change), answer);
-  services_.post(ShardId(0), [change, answer, origin = shard_.id()](ServiceContext& there) {
+  services_.post(ShardId(0), [change, answer, author = std::move(author), origin = shard_.id()](ServiceContext& there) {
     const auto changed = [&there, answer, origin](const Result<void>& outcome) {
       there.post(origin, [answer, outcome](ServiceContext&) { answer(outcome.map([] { return ClusterChanged(); })); });
     };
     Members& members = there.service<Members>();
     if (change.what == finish_upgrade) return members.finish_upgrade(changed);
-    if (change.what == remove) return remove_member(there, change.node, changed);
-    if (change.what == pause || change.what == resume) return pause_balance(there, change.what == pause, changed);
-    members.drain(change.node, change.what == drain, changed);
+    if (change.what == remove) return remove_member(there, change.node, author, changed);
+    if (change.what == pause || change.what == resume)
+      return pause_balance(there, change.what == pause, author, changed);
+    members.drain(change.node, change.what == drain, author, changed);
   });
 }
 

@@ -112,7 +112,9 @@ void handle_change_cluster(NativeCallPtr call) {
                       "machine, or name its data directory with --broker");
   ChangeCluster& change = call->context().change_cluster;
   if (!change) return call->fail(Errc::unsupported, "this node can't be part of a cluster");
-  change({static_cast<ClusterChange::What>(asked->what() - Asked::INVITE), NodeId(asked->node()), asked->invitation()},
+  const CallerPtr caller = call->caller();
+  change({static_cast<ClusterChange::What>(asked->what() - Asked::INVITE), NodeId(asked->node()), asked->invitation(),
+          caller},
          [call = std::move(call)](const Result<ClusterChanged>& changed) {
            if (!changed) return call->fail(changed.error());
            native::pb::ClusterChanged reply;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "broker/core/balance/balance_report.h"
+#include "broker/core/tables/row_attributes.h"
 #include "protocol/base/error.h"
 #include "protocol/base/unique_function.h"
 
@@ -16,10 +17,10 @@ void ask_balance(ServiceContext& context, UniqueFunction<void(Result<BalanceRepo
 
 /// Repairs, removals and the moves under way go on during a pause.
 /// Errors: invalid_argument (a single node, or a cluster below level 2), and those of a table's write.
-void pause_balance(ServiceContext& context, bool paused, UniqueFunction<void(Result<void>)> done);
+void pause_balance(ServiceContext& context, bool paused, RowAttributes author, UniqueFunction<void(Result<void>)> done);
 
 /// Makes a node leave, if its replicas have a place.
 /// Errors: invalid_argument (it names the missing space or zone), and those of Members::remove().
-void remove_member(ServiceContext& context, NodeId node, UniqueFunction<void(Result<void>)> done);
+void remove_member(ServiceContext& context, NodeId node, RowAttributes author, UniqueFunction<void(Result<void>)> done);
 
 }  // namespace sluice::broker

@@ -333,14 +333,17 @@ void Members::announce(const NodeInfo& self, Done done) {
       });
 }
 
-void Members::change_rows(UniqueFunction<Result<std::vector<NodeInfo>>(const NodeRows&)> change, Done done) {
+void Members::change_rows(UniqueFunction<Result<std::vector<NodeInfo>>(const NodeRows&)> change, Done done,
+                          RowAttributes author) {
   tables_.update(
       kClusterTable,
-      [change = std::move(change)](const TableState& table) mutable -> Result<std::vector<TableWrite>> {
+      [change = std::move(change),
+       author = std::move(author)](const TableState& table) mutable -> Result<std::vector<TableWrite>> {
         const auto changed = change(node_rows_of(table));
         if (!changed) return fail(changed.error());
         std::vector<TableWrite> writes;
-        for (const NodeInfo& node : *changed) writes.push_back({node_row_key(node.id), encode_node_row(node), {}});
+        for (const NodeInfo& node : *changed)
+          writes.push_back({node_row_key(node.id), encode_node_row(node), {}, author});
         if (!writes.empty()) writes.push_back(decided_on(table));
         return writes;
       },
@@ -349,19 +352,19 @@ void Members::change_rows(UniqueFunction<Result<std::vector<NodeInfo>>(const Nod
       });
 }
 
-void Members::drain(NodeId node, bool drained, Done done) {
+void Members::drain(NodeId node, bool drained, const RowAttributes& author, Done done) {
   change_rows(
       [this, node, drained](const NodeRows& rows) {
         auto changed = drain_node(rows, node, drained);
         if (!changed || !drained) return changed;
         return check_drain(rows, context_.view.group_rows(), node).map([&] { return std::move(*changed); });
       },
-      std::move(done));
+      std::move(done), author);
 }
 
-void Members::remove(NodeId node, Done done) {
+void Members::remove(NodeId node, const RowAttributes& author, Done done) {
   change_rows([this, node](const NodeRows& rows) { return remove_node(rows, node, context_.view.down()); },
-              std::move(done));
+              std::move(done), author);
 }
 
 // ---- Newcomers ----

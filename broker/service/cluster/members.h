@@ -71,8 +71,8 @@ class Members final : public PeerService {
   /// Whether the leaders have counted this node as in sync wherever it is needed, at some time since its start.
   bool was_in_sync() const { return was_in_sync_; }
   /// Errors: those of node_changes.h and of a table's write.
-  void drain(NodeId node, bool drained, Done done);
-  void remove(NodeId node, Done done);
+  void drain(NodeId node, bool drained, const RowAttributes& author, Done done);
+  void remove(NodeId node, const RowAttributes& author, Done done);
   /// Raises the level at once. Errors: those of finished_level() and of a table's write.
   void finish_upgrade(Done done);
   /// On the controller: gives an id to the node of this row. The answer's number is the id.
@@ -122,7 +122,8 @@ class Members final : public PeerService {
   void raise_level_if_due();
   /// `choose` returns a level that all nodes know.
   void raise_level(UniqueFunction<Result<std::uint32_t>(const NodeRows&)> choose, Done done);
-  void change_rows(UniqueFunction<Result<std::vector<NodeInfo>>(const NodeRows&)> change, Done done);
+  void change_rows(UniqueFunction<Result<std::vector<NodeInfo>>(const NodeRows&)> change, Done done,
+                   RowAttributes author = {});
   pb::Joined welcome(const pb::Answer& admitted) const;
 
   ServiceContext& context_;

@@ -10,6 +10,7 @@
 #include "broker/service/balance/balancer.h"
 #include "broker/service/cluster/members.h"
 #include "broker/service/search/search_service.h"
+#include "broker/service/tables/row_checks.h"
 #include "protocol/platform/bucket_names.h"
 
 namespace sluice::broker {
@@ -228,15 +229,15 @@ void ConsoleService::drain_node(const CallerPtr& caller, NodeId node, bool drain
   if (auto allowed = access_.require_on_cluster(*caller, Operation::alter); !allowed) return done(std::move(allowed));
   on_thread(
       context_.shard_of(kControllerGroup),
-      [node, drained](ServiceContext& there, auto answer) {
-        there.service<Members>().drain(node, drained, std::move(answer));
+      [node, drained, author = attributes_of(*caller)](ServiceContext& there, auto answer) {
+        there.service<Members>().drain(node, drained, author, std::move(answer));
       },
       std::move(done));
 }
 
 void ConsoleService::pause_balance(const CallerPtr& caller, bool paused, UniqueFunction<void(Result<void>)> done) {
   if (auto allowed = access_.require_on_cluster(*caller, Operation::alter); !allowed) return done(std::move(allowed));
-  broker::pause_balance(context_, paused,
+  broker::pause_balance(context_, paused, attributes_of(*caller),
                         [this, alive = std::weak_ptr(alive_), done = std::move(done)](Result<void> outcome) mutable {
                           if (alive.expired()) return;
                           has_changed_ = true;

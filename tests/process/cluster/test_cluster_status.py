@@ -49,6 +49,9 @@ class ClusterStatus(ConsoleSetUp, SpreadTest):
             self.assertLess(told["groups_without_leader"], told["groups"], "the removed node tells of an outage")
             return False
         wait_until(has_left, "the status lacks node 1")
+        changes = self.through(second, "changes", "--output", "json").json()
+        for text in ("paused balancing", "-> leaving"):
+            self.assertTrue(next(one["by"] for one in changes if text in one["text"]), text)
         self.assertEqual(groups_on_disk(self.nodes[3]), groups_on_disk(second))
         self.assertEqual(first.end_status(120), REMOVED)
 

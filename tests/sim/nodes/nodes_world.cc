@@ -136,8 +136,8 @@ void NodesWorld::ask_for_change() {
   const Machine& asked = any_machine();
   if (!asked.serves()) return;
   Members& members = asked.life()->api(0).members();
-  if (to_remove_ != NodeId()) members.remove(to_remove_, [](const Result<void>&) {});
-  if (to_drain_ != NodeId()) members.drain(to_drain_, true, [](const Result<void>&) {});
+  if (to_remove_ != NodeId()) members.remove(to_remove_, {}, [](const Result<void>&) {});
+  if (to_drain_ != NodeId()) members.drain(to_drain_, true, {}, [](const Result<void>&) {});
 }
 
 // ---- The nemesis ----

@@ -121,14 +121,14 @@ void ScaleCluster::insist(const std::string& what, const Send<void>& call) {
 
 void ScaleCluster::pause_balancer(bool paused) {
   insist(paused ? "pausing the balancer" : "resuming the balancer",
-         [paused](ShardServices& api, const Done& done) { pause_balance(api.context(), paused, done); });
+         [paused](ShardServices& api, const Done& done) { pause_balance(api.context(), paused, {}, done); });
 }
 
 void ScaleCluster::remove(NodeId node) {
   insist(fmt::format("removing node {}", node.value), [node](ShardServices& api, const Done& done) {
     const auto row = api.cluster().node_rows().find(node);
     if (row != api.cluster().node_rows().end() && row->second.state != NodeState::member) return done({});
-    remove_member(api.context(), node, done);
+    remove_member(api.context(), node, {}, done);
   });
 }
 
