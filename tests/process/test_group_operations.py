@@ -42,7 +42,7 @@ class Operator(ConsoleSetUp):
     def problems(self):
         """The problems of groups, on which the command line and the console must agree."""
         told = self.run_cli("status", "--output", "json").json()
-        told, shown = ([(one["code"], one["severity"]) for one in status["problems"] if one["code"].startswith("group_")]
+        told, shown = ([(one["code"], one.get("grade", one["severity"])) for one in status["problems"] if one["code"].startswith("group_")]
                        for status in (told, self.api_of(self.node).read("status")))
         self.assertEqual(told, shown)
         return told

@@ -35,7 +35,7 @@ class Outputs(ConsoleSetUp):
     def await_everywhere(self, node, expected, api=None):
         """Waits until all outputs agree on these (code, severity, subject). Returns the texts by their codes."""
         def words(problems):
-            return [(one["code"], one["severity"], timeless(one["text"]), one["advice"]) for one in problems if one["code"] not in OF_THE_MACHINE]
+            return [(one["code"], one.get("grade", one["severity"]), timeless(one["text"]), one["advice"]) for one in problems if one["code"] not in OF_THE_MACHINE]
 
         def agree():
             told = self.told(node)

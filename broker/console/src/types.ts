@@ -24,7 +24,7 @@ export interface Disk {
 
 export interface Problem {
   code: string;
-  severity: "error" | "warning" | "notice";
+  grade: "error" | "warning" | "notice";
   text: string;
   advice: string;
   page: string;

@@ -1,6 +1,8 @@
 // The cluster as a whole: its problems, its nodes, and its history.
 #include <fmt/core.h>
 
+#include <algorithm>
+
 #include "broker/core/balance/visible_notes.h"
 #include "broker/core/cluster/cluster_words.h"
 #include "broker/core/cluster/node_changes.h"
@@ -14,9 +16,16 @@
 namespace sluice::broker {
 namespace {
 
+/// Monitors of release 0.2.0 page for an "error", so all that was one there stays one. `grade` has the severity of `sluice status`.
+bool is_error_for_monitors(const Problem& problem) {
+  return problem.severity == Problem::Severity::error || problem.is_urgent || problem.code == "node_replaced" ||
+         problem.code == "group_without_members";
+}
+
 JsonText problem_json(const Problem& problem) {
   return JsonText::object({{"code", problem.code},
-                           {"severity", problem.severity_name()},
+                           {"severity", is_error_for_monitors(problem) ? "error" : problem.severity_name()},
+                           {"grade", problem.severity_name()},
                            {"urgent", problem.is_urgent},
                            {"text", problem.text},
                            {"advice", problem.advice},
@@ -147,14 +156,17 @@ void get_status(const ApiCallPtr& call) {
     const std::vector<Problem> problems = problems_of(*figures, call->rights());
     const bool complete = may_see_cluster(call->rights());
     const bool is_well = problems.empty() || problems.front().severity == Problem::Severity::notice;
-    JsonText json = JsonText::object({{"status", is_well ? "ok" : problems.front().severity_name()},
-                                      {"complete", complete},
-                                      {"time_ms", figures->time_ms},
-                                      {"version", kVersion},
-                                      {"cluster_id", call->broker.cluster_id()},
-                                      {"node", call->broker.self().value},
-                                      {"environment", call->broker.rows().environment()},
-                                      {"problems", JsonText::list(problems, problem_json)}});
+    const std::string_view grade = is_well ? "ok" : problems.front().severity_name();
+    JsonText json =
+        JsonText::object({{"status", std::ranges::any_of(problems, is_error_for_monitors) ? "error" : grade},
+                          {"grade", grade},
+                          {"complete", complete},
+                          {"time_ms", figures->time_ms},
+                          {"version", kVersion},
+                          {"cluster_id", call->broker.cluster_id()},
+                          {"node", call->broker.self().value},
+                          {"environment", call->broker.rows().environment()},
+                          {"problems", JsonText::list(problems, problem_json)}});
     if (complete) {
       const ProblemGaps gaps = gaps_of(*figures, problems);
       json.add("problems_complete", !gaps.is_partial && gaps.nodes.empty());

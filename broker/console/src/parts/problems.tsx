@@ -39,7 +39,7 @@ const TITLES: Record<string, string> = {
   settings_refused: "services refuse a setting",
 };
 
-const kindOf = ({ severity }: Problem) => (severity === "error" ? "problem" : severity === "warning" ? "warning" : "note");
+const kindOf = ({ grade }: Problem) => (grade === "error" ? "problem" : grade === "warning" ? "warning" : "note");
 
 function linkOf({ page, subject }: Problem): [address: string, label: string] {
   if (page === "group") return [href(page, { id: subject }), "Why?"];
