@@ -2,6 +2,8 @@
 
 #include <fmt/core.h>
 
+#include "broker/api/new_topics.h"
+#include "broker/api/table_api.h"
 #include "protocol/base/check.h"
 #include "protocol/native/session.pb.h"
 
@@ -17,6 +19,22 @@ bool NativeCall::offloaded() {
   if (context_->long_questions == nullptr) return false;
   if (const auto sink = sink_.lock()) sink->offload(std::move(caller_), std::move(frame_), std::move(charge_));
   return true;
+}
+
+bool NativeCall::may_lack(std::string_view topic) const {
+  return !has_caught_up_ && may_be_new(cluster().find(topic), cluster(), broker().self());
+}
+
+bool NativeCall::may_lack(const TopicRef& topic) const {
+  if (!topic.name.empty()) return may_lack(topic.name);
+  return !has_caught_up_ && may_be_new(cluster().find(topic.id), cluster(), broker().self());
+}
+
+void NativeCall::catch_up(NativeCallPtr call, UniqueFunction<void(NativeCallPtr)> then) {
+  call->has_caught_up_ = true;
+  TableApi& rows = call->broker().rows();
+  rows.catch_up(
+      [call = std::move(call), then = std::move(then)](const Result<void>&) mutable { then(std::move(call)); });
 }
 
 void NativeCall::reply(FrameKind kind, const ProtoMessage& header, std::span<const SharedBytes> payload) {

@@ -129,6 +129,12 @@ class NativeCall {
   bool offloaded(std::size_t things) { return things > kShortList && offloaded(); }
   bool offloaded();
 
+  /// Whether this node should catch up before it denies the topic (broker/api/new_topics.h). A call does so only once.
+  bool may_lack(std::string_view topic) const;
+  bool may_lack(const TopicRef& topic) const;
+  /// Catches up, and then passes the call on, also if that has failed.
+  static void catch_up(std::unique_ptr<NativeCall> call, UniqueFunction<void(std::unique_ptr<NativeCall>)> then);
+
   void reply(native::FrameKind kind, const ProtoMessage& header, std::span<const SharedBytes> payload = {});
   /// Sends an ERROR, or a NOTICE if nobody waits for an answer.
   void fail(const Error& error, std::string_view topic = {});
@@ -151,6 +157,7 @@ class NativeCall {
   std::size_t size_bytes_ = frame_.bytes.size();
   ConnectionMemory::Charge charge_;  ///< until the frame is gone
   mutable std::size_t denials_ = 0;
+  bool has_caught_up_ = false;
 };
 
 using NativeCallPtr = std::unique_ptr<NativeCall>;

@@ -307,12 +307,20 @@ void NativeSubscriptions::subscribe(NativeCallPtr call) {
   const auto entry = std::make_shared<Entry>(session_, id);
   entry->claims = request->member != 0;
   entries_.emplace(id, entry);
-  BrokerApi& broker = call->broker();
-  const CallerPtr caller = call->caller();
-  broker.subscribe(caller, std::move(*request),
-                   [this, call = std::move(call), entry](Result<SubscribeResult> result) mutable {
-                     if (const auto alive = call->connection()) subscribed(std::move(call), entry, std::move(result));
-                   });
+  const bool waits =
+      std::ranges::any_of(request->names, [&](const std::string& name) { return call->may_lack(name); }) ||
+      std::ranges::any_of(request->partitions, [&](const auto& part) { return call->may_lack(part.topic); });
+  auto open = [this, entry, request = std::move(*request)](NativeCallPtr due) mutable {
+    if (!due->connection()) return;
+    BrokerApi& broker = due->broker();
+    const CallerPtr caller = due->caller();
+    broker.subscribe(caller, std::move(request),
+                     [this, due = std::move(due), entry](Result<SubscribeResult> result) mutable {
+                       if (const auto alive = due->connection()) subscribed(std::move(due), entry, std::move(result));
+                     });
+  };
+  if (waits) return NativeCall::catch_up(std::move(call), std::move(open));
+  open(std::move(call));
 }
 
 void NativeSubscriptions::subscribed(NativeCallPtr call, const std::shared_ptr<Entry>& entry,

@@ -2,9 +2,12 @@
 // request names a topic that is missing and may be created, the topic is created first.
 #include "protocol/kafka/metadata.h"
 
+#include <algorithm>
 #include <map>
 #include <set>
 
+#include "broker/api/new_topics.h"
+#include "broker/api/table_api.h"
 #include "broker/api/topic_api.h"
 #include "broker/core/topics/coordinator_topics.h"
 #include "broker/kafka/authorized_operations.h"
@@ -168,6 +171,14 @@ std::vector<CreateTopicRequest> topics_to_create(const kafka::MetadataRequest& r
   return wanted;
 }
 
+bool may_name_new_topic(const kafka::MetadataRequest& request, const KafkaCall& call) {
+  const ClusterView& view = call.cluster();
+  return request.topics && std::ranges::any_of(*request.topics, [&](const kafka::MetadataRequestTopic& asked) {
+           const bool by_name = asked.name && asked.topic_id.is_zero();
+           return may_be_new(by_name ? view.find(*asked.name) : view.find(asked.topic_id), view, call.broker().self());
+         });
+}
+
 }  // namespace
 
 void handle_metadata(CallPtr call) {
@@ -178,6 +189,10 @@ void handle_metadata(CallPtr call) {
   const CallerPtr caller = call->caller();
   if (call->offloaded(call->cluster().partition_count())) return;
   std::vector<CreateTopicRequest> wanted = topics_to_create(*request, *call);
+  if (wanted.empty() && may_name_new_topic(*request, *call))
+    return broker.rows().catch_up([call = std::move(call), request = std::move(*request)](const Result<void>&) {
+      call->reply(make_reply(request, {}, *call));
+    });
   if (wanted.empty()) return call->reply(make_reply(*request, {}, *call));
 
   if (call->cluster().is_sidelined(broker.self())) return call->reply(make_reply(*request, all_pending(wanted), *call));

@@ -1,6 +1,7 @@
 // LAYOUT and WATCH_LAYOUT: topics and the leaders of their partitions, as this shard knows them.
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <map>
 #include <set>
 
@@ -156,6 +157,10 @@ void handle_layout(NativeCallPtr call) {
                                                        asked->patterns_size(), most));
   if (call->offloaded(partitions_told(call->cluster(), *asked))) return;
   std::vector<CreateTopicRequest> missing = to_create(*call, *asked);
+  if (missing.empty() &&
+      std::ranges::any_of(asked->names(), [&](const std::string& name) { return call->may_lack(name); }))
+    return NativeCall::catch_up(std::move(call),
+                                [asked = std::move(*asked)](NativeCallPtr later) { answer_layout(*later, asked); });
   if (missing.empty()) return answer_layout(*call, *asked);
   std::vector<std::string> names;
   for (const CreateTopicRequest& topic : missing) names.push_back(topic.name);

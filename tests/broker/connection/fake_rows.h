@@ -34,10 +34,14 @@ struct FakeRows final : TableApi {
     return std::make_unique<Reader>(
         reads.emplace_back(std::make_shared<Read>(Read{std::move(request), std::move(sink)})));
   }
-  void catch_up(UniqueFunction<void(Result<void>)> done) override { done({}); }
+  void catch_up(UniqueFunction<void(Result<void>)> done) override {
+    if (catching_up) catching_up();
+    done({});
+  }
   const std::string& environment() const override { return name; }
 
   std::string name = "prod";
+  UniqueFunction<void()> catching_up;  ///< brings the rows that the node lacks
   std::deque<Write> writes;
   std::deque<std::shared_ptr<Read>> reads;
 };

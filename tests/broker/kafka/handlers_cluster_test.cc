@@ -141,6 +141,15 @@ TEST_F(ClusterHandlers, ALeaderWhoseAddressIsUnknownIsNoLeaderYet) {
   EXPECT_EQ(metadata(9, about({"orders"})).topics.at(0).partitions.at(0).error_code, ErrorCode::leader_not_available);
 }
 
+TEST_F(ClusterHandlers, ALaggingNodeCatchesUpBeforeItDeniesATopic) {
+  broker_.add_node(2, "broker-2.test", 9093);
+  broker_.view.set_leadership(kControllerGroup, {NodeId(2), Term(1), true});
+  broker_.fake_rows.catching_up = [this] { broker_.add_topic("new", 1); };
+  auto request = about({"new"});
+  request.allow_auto_topic_creation = false;
+  EXPECT_EQ(metadata(9, request).topics.at(0).error_code, ErrorCode::none);
+}
+
 TEST_F(ClusterHandlers, ByIdFromV12) {
   const TopicInfo topic = broker_.add_topic("orders", 1);
   kafka::MetadataRequest request;

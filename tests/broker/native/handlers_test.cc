@@ -67,6 +67,18 @@ TEST_F(NativeHandlersTest, LayoutTakesAsManyPatternsAsASubscription) {
   EXPECT_NE(ask_in_vain(FrameKind::layout, asked).message().find("257 patterns"), std::string::npos);
 }
 
+TEST_F(NativeHandlersTest, ALaggingNodeCatchesUpBeforeItDeniesATopic) {
+  broker_.add_node(2, "broker-2.test", 9093);
+  broker_.view.set_leadership(kControllerGroup, {NodeId(2), Term(1), true});
+  broker_.fake_rows.catching_up = [this] { broker_.add_topic("new", 1); };
+  pb::Layout asked;
+  asked.add_names("new");
+  asked.add_names("nowhere");
+  const pb::LayoutReply reply = layout(asked);
+  EXPECT_EQ(reply.topics_size(), 1);
+  EXPECT_EQ(reply.errors_size(), 1);
+}
+
 TEST_F(NativeHandlersTest, LayoutOfAPartitionWithoutALeader) {
   broker_.add_topic("lost", 1, 0);
   pb::Layout asked;
