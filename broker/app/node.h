@@ -121,6 +121,8 @@ class Node {
   Result<void> open_peers();
   /// Writes this node's row, and waits until its views are new enough for clients.
   Result<void> await_cluster();
+  /// Closes the connections of clients until serve().
+  void refuse_clients();
   Result<void> check_reachable() const;
   Result<ClusterChanged> invite();
   Result<ClusterChanged> join(const std::string& invitation);

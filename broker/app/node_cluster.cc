@@ -11,6 +11,7 @@
 #include "broker/app/directory/journal_directory.h"
 #include "broker/app/node_certificates.h"
 #include "broker/app/node_thread.h"
+#include "broker/app/refusing_listener.h"
 #include "broker/core/cluster/node_changes.h"
 #include "broker/core/topics/telemetry_share.h"
 #include "broker/peer/newcomer.h"
@@ -217,6 +218,15 @@ Result<void> Node::find_cluster(storage::Disk& disk, const std::optional<FoundId
   return (found->finished ? write_identity : write_unfinished_identity)(disk, settings_.data_dir, identity);
 }
 
+void Node::refuse_clients() {
+  const auto refuse = [](Thread& thread) {
+    for (auto* const listener : {&thread.listener, &thread.native_listener, &thread.dns_listener})
+      if (*listener) *listener = std::make_unique<RefusingListener>(std::move(*listener));
+  };
+  for (const auto& thread : threads_) on_thread(*thread, refuse);
+  on_thread(*platform_, refuse);
+}
+
 Result<void> Node::await_cluster() {
   if (auto opened = open_peers(); !opened) return opened;
   const auto self = describe_self();
@@ -230,13 +240,17 @@ Result<void> Node::await_cluster() {
     if (thread.operators) thread.operators->health().waits_for_cluster(true);
   });
   WaitForNodes wait("a majority of its cluster");
+  // Clients of an ordinary start may wait for its links and elections.
+  constexpr Nanos kClientsWaitFor = std::chrono::seconds(2);
+  bool refuses = false;
   for (Nanos waited = kLookEvery, shared_for{0};; waited += kLookEvery) {
-    bool may_serve = false;
+    bool may_serve = false, is_led = false;
     Result<void> has_own_addresses;
     on_thread(*threads_.front(), [&](Thread& thread) {
       may_serve = thread.unit->services().members().may_serve();
       if (may_serve) thread.shared_ca->begin();
       may_serve = may_serve && !thread.shared_ca->holds_up_clients();
+      is_led = thread.unit->services().cluster().leadership(kControllerGroup).ready;
       has_own_addresses = check_client_addresses(thread.unit->services().cluster().nodes(), *self);
     });
     if (may_serve && (has_own_addresses || shared_for >= kAddressMovesWithin)) {
@@ -245,6 +259,7 @@ Result<void> Node::await_cluster() {
     }
     wait.has_lasted(waited);
     if (may_serve) shared_for += kLookEvery;
+    if (!is_led && waited >= kClientsWaitFor && !std::exchange(refuses, true)) refuse_clients();
     if (pause_(kLookEvery)) return fail(Errc::shutting_down, "a signal has ended the wait for the cluster");
     if (waited % kSayWhyEvery == Nanos(0))
       log_warn(

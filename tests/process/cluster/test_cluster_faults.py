@@ -4,6 +4,7 @@ import contextlib
 import http.client
 import json
 import shutil
+import socket
 
 import clients
 from broker import run_to_end, wait_until
@@ -173,6 +174,8 @@ class Copies(NodesTest):
             node.terminate()
         first.launch()
         wait_until(lambda: first.log_lines("serves no clients"), "the node says that it waits")
+        with socket.create_connection(("127.0.0.1", first.native_port), LIMIT_S) as client:
+            self.assertEqual(client.recv(1), b"", "a client is sent away, and can try another node")
         self.assertEqual(first.terminate(), (0, ""))
 
 
