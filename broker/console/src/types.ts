@@ -74,6 +74,7 @@ export interface TopicSums {
   compacted: boolean;
   has_gaps: boolean;
   internal: boolean;
+  damaged: boolean;
   records: number | null;
   bytes: number | null;
   newest_ms: number | null;

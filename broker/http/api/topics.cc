@@ -14,13 +14,14 @@ struct ListedTopic {
   const TopicFigures* sums;  ///< nullptr: the topic is newer than the figures, and counts as empty
 };
 
-JsonText topic_json(const TopicFigures& topic) {
+JsonText topic_json(const TopicFigures& topic, const Figures& figures) {
   const auto sum = [&](std::uint64_t value) { return topic.known ? JsonText(value) : JsonText(); };
   const auto rate = [&](double value) { return topic.has_rates ? JsonText(value) : JsonText(); };
   return JsonText::object({{"name", topic.name},
                            {"id", topic.id.hex()},
                            {"storage", topic.memory ? "memory" : "log"},
                            {"internal", topic.internal},
+                           {"damaged", std::ranges::count(figures.damaged, topic.name, &DamagedTopic::name) > 0},
                            {"records", sum(topic.records)},
                            {"has_gaps", topic.has_gaps},
                            {"bytes", sum(topic.bytes)},
@@ -98,14 +99,15 @@ void reply_with_topic(const ApiCallPtr& call, const std::string& name, bool fres
     if (sums == nullptr || sums->id != topic->id)
       return fresh ? call->fail({Errc::not_ready, "the topic is being created; retry"})
                    : reply_with_topic(call, name, true);
-    call->reply(topic_json(*sums).add({{"time_ms", figures->time_ms},
-                                       {"partitions", partitions_json(*call, *topic, figures->partitions_of(*sums))},
-                                       {"compacted", topic->settings.compacts()},
-                                       {"may_read", call->rights().allows({Resource::topic, Operation::read}, name)},
-                                       {"groups", readers_json(*call, *figures, name)},
-                                       {"groups_complete", figures->has_all_groups},
-                                       {"queues", topic_queues_json(*call, *figures, name)},
-                                       {"settings", topic_settings_json(*call, *topic)}}));
+    call->reply(topic_json(*sums, *figures)
+                    .add({{"time_ms", figures->time_ms},
+                          {"partitions", partitions_json(*call, *topic, figures->partitions_of(*sums))},
+                          {"compacted", topic->settings.compacts()},
+                          {"may_read", call->rights().allows({Resource::topic, Operation::read}, name)},
+                          {"groups", readers_json(*call, *figures, name)},
+                          {"groups_complete", figures->has_all_groups},
+                          {"queues", topic_queues_json(*call, *figures, name)},
+                          {"settings", topic_settings_json(*call, *topic)}}));
   });
 }
 
@@ -129,13 +131,15 @@ void get_topics(const ApiCallPtr& call) {
       shown.push_back({{sums == nullptr ? 0 : -sort_key_of(*sums, sort), shown.size()}, &topic, sums});
     }
     const auto before = [](const ListedTopic& one, const ListedTopic& other) { return one.order < other.order; };
-    JsonText json = page.of(std::move(shown), before, [](const ListedTopic& one) {
+    JsonText json = page.of(std::move(shown), before, [&](const ListedTopic& one) {
       const TopicInfo& topic = *one.topic;
       const TopicFigures sums = one.sums != nullptr ? *one.sums
                                                     : TopicFigures{topic.name, topic.id, topic.internal,
                                                                    topic.settings.storage == TopicStorage::memory};
-      return topic_json(sums).add(
-          {{"partitions", topic.partitions.size()}, {"groups", sums.groups}, {"compacted", topic.settings.compacts()}});
+      return topic_json(sums, *figures)
+          .add({{"partitions", topic.partitions.size()},
+                {"groups", sums.groups},
+                {"compacted", topic.settings.compacts()}});
     });
     json.add("groups_complete", figures->has_all_groups);
     if (const Totals totals = totals_of(*figures); may_see_cluster(rights) && totals.fullest != nullptr) {

@@ -1,6 +1,7 @@
 // `sluice cluster` and `sluice node`: machines join, and are drained and removed.
 #include <fmt/core.h>
 #include <sluice/cluster.h>
+#include <sluice/inspection.h>
 
 #include <algorithm>
 #include <chrono>
@@ -47,6 +48,19 @@ std::chrono::milliseconds patience_with(const ClusterReport& status) {
   return std::chrono::milliseconds(may_be_of_removed_node(status) ? 5'000 : may_be_handing_over(status) ? 800 : 0);
 }
 
+/// The nodes report damaged Raft groups to each other. Only the problems have the topics, in their last sentence.
+void name_damaged_topics(const Session& session, const Client& client, ClusterReport& status) {
+  if (std::ranges::count(status.faults, "partitions_stopped", &ClusterFault::code) == 0) return;
+  const auto report = client.admin().problems(session.timeout()).get();
+  if (!report) return;
+  for (ClusterFault& fault : status.faults)
+    for (const auto& problem : report->problems) {
+      const std::size_t names = problem.text.find(" The damage is in ");
+      if (problem.code == fault.code && (problem.node == 0 || problem.node == fault.node) && names != std::string::npos)
+        fault.text.append(problem.text, names).append(".");
+    }
+}
+
 int show_cluster(Session& session, const ClusterOptions& given) {
   if (given.balanced && !given.wait)
     return session.misused("--balanced needs --wait", "run `sluice cluster status --wait --balanced`");
@@ -69,6 +83,7 @@ int show_cluster(Session& session, const ClusterOptions& given) {
   if (const int outcome = await_status(session, *client, reached, awaited); outcome != kDone) return outcome;
   if (is_too_old())
     return session.complain("this broker is too old to move replicas", "upgrade it, or leave out --balanced");
+  name_damaged_topics(session, *client, last);
   const int printed =
       session.print(given.output == "json" ? cluster_json(last) : cluster_table(last, session.terminal.colour_out));
   if (printed != kDone || last.whole) return printed;

@@ -75,6 +75,7 @@ class Damage(NodesTest):
         wait_until(lambda: sorted(one["code"] for one in self.run_cli("status", "--output", "json").json().get("problems", [])
                                   if one["text"].endswith("the topic 't'")) == ["all_replicas_damaged"] + ["partitions_stopped"] * 3,
                    "the problems name the topic")
+        self.assertIn(b"The damage is in the topic 't'.", b" ".join(self.run_cli("cluster", "status").out.split()))
 
         trim = ("topic", "trim", "t", "--damaged")
         for node in nodes:

@@ -49,7 +49,7 @@ export function TopicsPage() {
           {topics.total === 0 && (parameter("find") ? <Empty>No topic has such a name.</Empty> : <Empty command="sluice topic create orders --partitions 3">There are no topics that you may see.</Empty>)}
           {topics.total > 0 && (
             <Table label="Topics" rows={topics.items} keyOf={(topic) => topic.name} sorted={sort} columns={[
-              { name: "Topic", sort: "name", cell: ({ name, storage }) => <><a href={href("topic", { name })}>{name}</a> {storage === "memory" && <Badge kind="note">memory</Badge>}</> },
+              { name: "Topic", sort: "name", cell: ({ name, damaged, storage }) => <><a href={href("topic", { name })}>{name}</a> {storage === "memory" && <Badge kind="note">memory</Badge>}{damaged && <Badge kind="problem">damaged</Badge>}</> },
               { name: "Records", sort: "records", figure: true, cell: (topic) => (topic.compacted || topic.has_gaps ? "at most " : "") + number(topic.records) },
               { name: "Size", sort: "size", figure: true, cell: (topic) => size(topic.bytes) },
               { name: "Growth a day", sort: "growth", figure: true, cell: (topic) => size(topic.growth_bytes_per_day) },
