@@ -46,13 +46,8 @@ struct GroupListOptions {
   std::string output = "table", sort = "name";
 };
 
-int list(Session& session, const GroupListOptions& given) {
-  auto client = session.connect();
-  if (!client) return kFailed;
-  const Admin admin = client->admin();
-  auto groups = admin.list_groups(session.timeout()).get();
-  if (!groups) return session.complain("cannot list the groups", groups.error());
-  auto listed = with_lag(session, admin, std::move(*groups));
+int print_groups(Session& session, const GroupListOptions& given, const Admin& admin, std::vector<GroupInfo> groups) {
+  auto listed = with_lag(session, admin, std::move(groups));
   if (!listed) return session.complain("cannot tell how far the groups are behind", listed.error());
   if (given.sort == "lag")  // the largest first; a lag that is not known may be large
     std::ranges::sort(*listed, std::greater(), [](const ListedGroup& one) {
@@ -84,6 +79,21 @@ int list(Session& session, const GroupListOptions& given) {
   }
   return session.print(
       table(std::move(columns), std::move(rows), session.terminal.colour_out, session.terminal.columns_out));
+}
+
+int list(Session& session, const GroupListOptions& given) {
+  auto client = session.connect();
+  if (!client) return kFailed;
+  const Admin admin = client->admin();
+  auto groups = admin.list_groups(session.timeout()).get();
+  if (groups) return print_groups(session, given, admin, std::move(*groups));
+  // A program could take a part of the array for the whole, so only the table shows it.
+  if (groups.error().code == ErrorCode::not_ready && given.output != "json")
+    if (auto served = admin.list_served_groups(session.timeout()).get(); served && !served->empty()) {
+      const int printed = print_groups(session, given, admin, std::move(*served));
+      return printed != kDone ? printed : session.complain("the list may lack some groups", groups.error());
+    }
+  return session.complain("cannot list the groups", groups.error());
 }
 
 }  // namespace

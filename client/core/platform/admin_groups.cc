@@ -30,7 +30,7 @@ struct AskingGroups : std::enable_shared_from_this<AskingGroups> {
           self->leaders = reply.group_leaders();
           self->is_of_cluster = reply.nodes_size() > 1;
           for (const std::int32_t leader : reply.group_leaders()) self->nodes.emplace(leader);
-          if (self->nodes.erase(NodeId()) > 0 && !reply.coordinators_ready())
+          if (self->nodes.erase(NodeId()) > 0 && !reply.coordinators_ready() && self->needs_all)
             return self->done(make_error(ErrorCode::not_ready, "some groups have no coordinator at the moment", true));
           if (self->nodes.empty()) self->nodes.emplace();
           self->ask_next();
@@ -72,24 +72,35 @@ struct AskingGroups : std::enable_shared_from_this<AskingGroups> {
   UniqueFunction<void(Result<std::vector<GroupInfo>>)> done;
   Nanos patience = std::chrono::seconds(1);
   std::vector<std::int32_t> leaders = {};  ///< of the Raft groups, when the nodes were chosen
-  bool is_of_cluster = false;
+  bool is_of_cluster = false, needs_all = true;
   std::set<NodeId> nodes = {};  ///< that are still to be asked
   std::map<std::string, GroupInfo> groups = {};
 };
+
+Pending<std::vector<GroupInfo>> ask_for_groups(const std::shared_ptr<Core>& core, bool needs_all,
+                                               Admin::Timeout timeout) {
+  auto pending = core->pending<std::vector<GroupInfo>>();
+  core->post([core, needs_all, timeout, done = pending.finisher()] {
+    const auto asking = std::make_shared<AskingGroups>();
+    asking->core = core;
+    asking->deadline = core->deadline(timeout);
+    asking->done = done;
+    asking->needs_all = needs_all;
+    asking->ask();
+  });
+  return pending;
+}
 
 }  // namespace
 
 Pending<std::vector<GroupInfo>> Admin::list_groups(Timeout timeout) const {
   if (!impl_) return kNoGroupAdmin;
-  auto pending = impl_->core->pending<std::vector<GroupInfo>>();
-  impl_->core->post([core = impl_->core, timeout, done = pending.finisher()] {
-    const auto asking = std::make_shared<AskingGroups>();
-    asking->core = core;
-    asking->deadline = core->deadline(timeout);
-    asking->done = done;
-    asking->ask();
-  });
-  return pending;
+  return ask_for_groups(impl_->core, true, timeout);
+}
+
+Pending<std::vector<GroupInfo>> Admin::list_served_groups(Timeout timeout) const {
+  if (!impl_) return kNoGroupAdmin;
+  return ask_for_groups(impl_->core, false, timeout);
 }
 
 Pending<GroupDescription> Admin::describe_group(std::string name, Timeout timeout) const {

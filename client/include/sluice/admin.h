@@ -275,6 +275,8 @@ class Admin {
   /// Lists all consumer groups, by name. The calls for groups fail with
   /// `unsupported` if the node is of an earlier release.
   Pending<std::vector<GroupInfo>> list_groups(Timeout timeout = {}) const;
+  /// The same, but it leaves out the groups whose coordinator has no leader. list_groups() fails with `not_ready` then.
+  Pending<std::vector<GroupInfo>> list_served_groups(Timeout timeout = {}) const;
   /// Describes a consumer group. Errors: unknown_group.
   Pending<GroupDescription> describe_group(std::string name, Timeout timeout = {}) const;
   /// Sets positions of a consumer group without members, which is created if need be.

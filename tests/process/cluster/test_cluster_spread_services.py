@@ -291,7 +291,8 @@ class Services(SpreadTest, ConsoleSetUp):
         self.eventually(lambda: f"records      at least {sum(filter(None, ends))}" in self.ok("topic", "describe", "t").lines(), True)
         self.check_partial_lists(ends, doomed)
         self.eventually(lambda: self.api("status")["topics_with_unknown_rate"] > 0, True)
-        for words in ("group", "list"), ("kv", "list", "prices"), ("queue", "peek", "mailer", "--count", "500"):
+        self.eventually(lambda: [(len(ran.lines()), ran.status, "may lack some groups" in ran.err) for ran in [self.run_cli("group", "list")]], [(2, 1, True)])
+        for words in ("group", "list", "--output", "json"), ("kv", "list", "prices"), ("queue", "peek", "mailer", "--count", "500"):
             self.eventually(lambda words=words: bool(self.refused(*words, "--timeout", "1", says=["`sluice cluster status`"])), True)
         self.assertNotEqual(self.run_cli("backup", str(self.scratch / "partial"), "t", "--timeout", "1").status, 0)
         self.eventually(self.partitions_of_posts, served)
