@@ -27,6 +27,7 @@ import releases  # noqa: E402
 
 Fault = Callable[[Any], contextlib.AbstractContextManager]
 PARTITIONS, EVERY_S, FAILURES_A_ROUND = 8, 0.005, 3
+STALL_S, STALL_EVERY_S = 0.4, 2
 UNCHECKED = "b11f1df"
 
 
@@ -82,6 +83,9 @@ def pause_figures(site: cluster_site.Site, probes: Probes, rounds: int, faults: 
         for nth in list(range(FAILURES_A_ROUND)) * rounds:
             site.await_balance()
             pauses += probes.pauses(nth, fault(site.nodes[nth]))
+            if fault in (site.frozen, site.cut_off):  # frequent stalls would raise the election timeout, and a new process has none
+                site.await_whole()
+                site.nodes[nth].restart()
         for title, value, limit in (("p50", statistics.median(pauses), None), ("p99", sorted(pauses)[len(pauses) * 99 // 100], bound)):
             figures.append(Figure("failover", f"after {name}, {title}", "ms", "", limit, digits=0))
             figures[-1].add(None, value)
@@ -111,6 +115,30 @@ def measure(rounds: int) -> list[Figure]:
         threading.Thread(target=keep_writing, args=(site, probes), daemon=True).start()
         figures += pause_figures(site, probes, rounds, {"a drain under load, syncs of 10 ms": (site.drained, 100)})
         probes.over = True
+    return figures
+
+
+def elections_in_a_minute(site: cluster_site.Site) -> int:
+    """Lets the nodes stand still in turn, as noisy machines do."""
+    def won() -> int:
+        return sum(len(node.log_lines("has won the election")) for node in site.nodes)
+
+    before = won()
+    for node in site.nodes * (60 // STALL_EVERY_S):
+        with site.frozen(node):
+            time.sleep(STALL_S)
+        time.sleep(STALL_EVERY_S / len(site.nodes) - STALL_S)
+    return won() - before
+
+
+def election_figures() -> list[Figure]:
+    figures = [Figure("failover", f"noisy machines, {minute} minute", "elections", "", bound, digits=0)
+               for minute, bound in (("first", None), ("second", 0))]
+    with cluster() as site:
+        site.join()
+        site.await_balance()
+        for figure in figures:
+            figure.add(None, elections_in_a_minute(site))
     return figures
 
 
@@ -145,5 +173,6 @@ def run(options: argparse.Namespace) -> Table:
         f"{FAILURES_A_ROUND * options.rounds} failures of each kind, of each node in turn. The figures are over all groups that the node has led.",
         "A probe sends each node a record for every group every 5 ms. Three nodes with two shards share the cores and one disk.",
         "The faulty disks are a preloaded `fdatasync()`. The load is one more producer, with 1 KiB for every group every 5 ms.",
+        f"On noisy machines, each node gets SIGSTOP for {STALL_S} s in every {STALL_EVERY_S} s.",
         f"One consumer reads {LOG_MIB} MiB from a single node. Its peer is release 0.2.0, which checks no CRC.",
-    ], cluster_site.as_router(lambda: measure(options.rounds)) + read_figures(options))
+    ], cluster_site.as_router(lambda: measure(options.rounds)) + cluster_site.as_router(election_figures) + read_figures(options))
