@@ -7,7 +7,7 @@
 namespace sluice::broker {
 
 JobBoard::JobBoard(const QueueState& applied, QueueChanges& changes, JobMemory& memory)
-    : state_(QueueHead(applied)), index_(memory), changes_(changes) {
+    : state_(QueueHead(applied)), index_(memory, applied.id), changes_(changes) {
   state_.jobs.set_watcher(&index_);
   for (const auto& [from, range] : applied.jobs.ranges()) {
     state_.jobs.put({from, range.to}, range.job);
@@ -20,7 +20,7 @@ JobBoard::JobBoard(const QueueState& applied, QueueChanges& changes, JobMemory& 
 
 void JobBoard::put(OffsetRange range, OpenJob job) {
   if (job.key != 0 && job.line == 0) note_freed_keys(range);
-  if (job.reason && index_.memory.used_bytes + memory_of(job) > index_.memory.share_bytes) {
+  if (job.reason && index_.memory.used_bytes + memory_of(job) > index_.limit_bytes()) {
     const OpenJob* const old = jobs().find(range.from);
     if (old == nullptr || old->reason_text().size() < job.reason->size()) job.reason = nullptr;
   }

@@ -1,10 +1,30 @@
 #include "broker/core/queues/job_index.h"
 
+#include <algorithm>
+
 namespace sluice::broker {
+
+JobIndex::JobIndex(JobMemory& of_group, QueueId queue)
+    : memory(of_group), queue_(memory.queues.try_emplace(queue).first) {
+  ++queue_->second.partitions;
+}
 
 JobIndex::~JobIndex() {
   memory.used_bytes -= used_bytes_;
   memory.blocked_bytes -= blocked_bytes_;
+  queue_->second.used_bytes -= used_bytes_;
+  if (--queue_->second.partitions == 0) memory.queues.erase(queue_);
+}
+
+std::size_t JobIndex::reserved_bytes() const {
+  const std::size_t part = memory.reserve_bytes() / memory.queues.size();
+  return std::min(part - std::min(part, queue_->second.used_bytes),
+                  memory.share_bytes - std::min(memory.share_bytes, memory.used_bytes));
+}
+
+std::size_t JobIndex::limit_bytes() const {
+  const std::size_t reserved = reserved_bytes();
+  return std::max(memory.common_bytes(), reserved == 0 ? 0 : memory.used_bytes + reserved);
 }
 
 void JobIndex::change(Offset from, const JobRange& range, bool adds) {
@@ -18,6 +38,7 @@ void JobIndex::change(Offset from, const JobRange& range, bool adds) {
   sum(counts[static_cast<std::size_t>(job.state)], jobs);
   sum(used_bytes_, bytes);
   sum(memory.used_bytes, bytes);
+  sum(queue_->second.used_bytes, bytes);
   if (job.is_spooled()) list(places, {job.place, from});
   if (job.is_spooled() && job.state == JobState::ready) sum(spooled_ready_jobs, jobs);
   if (job.state == JobState::blocked) {

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <cstdint>
+#include <map>
 #include <set>
 #include <tuple>
 #include <unordered_map>
@@ -14,20 +15,32 @@
 
 namespace sluice::broker {
 
-/// The memory of the open jobs of all queues in a Raft group.
+/// The memory of the open jobs of all queues in a Raft group. Its last quarter is a reserve, of which each queue may use an
+/// equal part. So a queue that has filled the rest stops no other.
 struct JobMemory {
+  struct OfQueue {
+    std::size_t used_bytes = 0, partitions = 0;
+  };
   std::size_t share_bytes = 0;
   std::size_t used_bytes = 0;
   std::size_t blocked_bytes = 0;  ///< a part of the used ones
+  std::map<QueueId, OfQueue> queues = {};
+
+  std::size_t reserve_bytes() const { return share_bytes / 4; }
+  std::size_t common_bytes() const { return share_bytes - reserve_bytes(); }
 };
 
 struct JobIndex final : OpenJobs::Watcher {
-  explicit JobIndex(JobMemory& of_group) : memory(of_group) {}
+  JobIndex(JobMemory& of_group, QueueId queue);
   ~JobIndex();
   JobIndex(const JobIndex&) = delete;
   JobIndex& operator=(const JobIndex&) = delete;
 
   std::uint64_t count(JobState state) const { return counts[static_cast<std::size_t>(state)]; }
+  /// The bytes of the reserve that this queue may still use.
+  std::size_t reserved_bytes() const;
+  /// This queue may take memory until the Raft group uses so much.
+  std::size_t limit_bytes() const;
 
   std::set<Offset> fresh;       ///< ready jobs that have not waited
   std::set<DueOrder> due;       ///< the other ready jobs
@@ -50,7 +63,8 @@ struct JobIndex final : OpenJobs::Watcher {
   void removing(Offset from, const JobRange& range) override { change(from, range, false); }
   void change(Offset from, const JobRange& range, bool adds);
 
-  std::size_t used_bytes_ = 0, blocked_bytes_ = 0;  ///< this queue's part of `memory`
+  std::size_t used_bytes_ = 0, blocked_bytes_ = 0;  ///< this partition's part of `memory`
+  const std::map<QueueId, JobMemory::OfQueue>::iterator queue_;
 };
 
 }  // namespace sluice::broker

@@ -27,11 +27,13 @@ JobRoom room_of(const JobBoard& board, const QueueOptions& options) {
   const JobMemory& memory = board.index().memory;
   const std::uint64_t open = board.jobs().size();
   JobRoom room{room_below(options.most_open_jobs, open)};
+  const std::uint64_t reserved = board.index().reserved_bytes();
   const auto bound = [&](std::uint64_t bytes, JobLimit limit) {
-    const std::uint64_t jobs = std::max(bytes / kJobRangeBytes, room_below(options.least_open_jobs, open));
+    const std::uint64_t jobs =
+        std::max(std::max(bytes, reserved) / kJobRangeBytes, room_below(options.least_open_jobs, open));
     if (jobs < room.jobs) room = {jobs, limit};
   };
-  bound(room_below(memory.share_bytes, memory.used_bytes), JobLimit::memory);
+  bound(room_below(memory.common_bytes(), memory.used_bytes), JobLimit::memory);
   if (!board.index().blocked.empty())
     bound(room_below(memory.share_bytes / 2, memory.blocked_bytes), JobLimit::blocked_memory);
   return room;
@@ -41,7 +43,7 @@ bool fresh_jobs_lack_memory(const JobBoard& board, const QueueOptions& options) 
   const JobIndex& index = board.index();
   // These ranges go only after a take, so they must not prevent it.
   const std::size_t untaken = index.fresh.size() + index.blocked.size();
-  if (index.fresh.empty() || index.memory.used_bytes <= index.memory.share_bytes + untaken * kJobRangeBytes ||
+  if (index.fresh.empty() || index.memory.used_bytes <= index.limit_bytes() + untaken * kJobRangeBytes ||
       board.jobs().ranges().size() < untaken + options.least_open_jobs)
     return false;
   const Offset first = *index.fresh.begin();
@@ -50,7 +52,8 @@ bool fresh_jobs_lack_memory(const JobBoard& board, const QueueOptions& options) 
 
 bool may_read_ahead(const JobBoard& board) {
   const JobMemory& memory = board.index().memory;
-  return memory.used_bytes - memory.blocked_bytes < memory.share_bytes / 4;
+  return memory.used_bytes - memory.blocked_bytes < memory.share_bytes / 4 ||
+         2 * board.index().reserved_bytes() * memory.queues.size() > memory.reserve_bytes();
 }
 
 std::optional<std::int64_t> due_time_of(const RecordView& record) {

@@ -166,7 +166,7 @@ void JobLeases::fail(const OffsetRange& range, OpenJob job, JobReason reason, st
   // same neighbours, and use up their attempts.
   const JobMemory& memory = board_.index().memory;
   const bool parts = !after && !rules().backoff.empty() &&
-                     memory.used_bytes + kMostBackoffsOfRange * memory_of(job) <= memory.share_bytes;
+                     memory.used_bytes + kMostBackoffsOfRange * memory_of(job) <= board_.index().limit_bytes();
   const auto step = static_cast<std::int64_t>((size_of(range) - 1) / (parts ? kMostBackoffsOfRange : 1) + 1);
   for (Offset from = range.from; from < range.to; from = from.plus(step)) {
     const Millis wait = after ? *after : backoff(job.attempts);

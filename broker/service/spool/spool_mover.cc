@@ -40,7 +40,7 @@ void SpoolMover::tick() {
   std::erase_if(unmovable_, [this](Offset job) { return site_.board().jobs().find(job) == nullptr; });
   // The other partitions of the Raft group need this memory, too.
   const JobIndex& index = site_.board().index();
-  pressed_ |= resting_jobs(index) > 0 && index.memory.used_bytes > index.memory.share_bytes / 4 * 3;
+  pressed_ |= resting_jobs(index) > 0 && index.memory.used_bytes > index.memory.common_bytes() / 4 * 3;
   if (index.places.empty()) placed_jobs_ = placed_bytes_ = 0;
   const Partition* const spool = site_.spool();
   if (std::exchange(rests_, false) || pressed_ || free_below_ > Offset(0) ||

@@ -113,7 +113,7 @@ void QueueLeader::review(std::optional<std::size_t> idle_workers) {
   else if (!unread_since_ms_)
     unread_since_ms_ = time.wall_ms;
   // Outcomes split ranges, so the memory can also fill while nothing is read.
-  if (index.memory.used_bytes > index.memory.share_bytes && room() == 0) spool_->press();
+  if (index.memory.used_bytes > index.limit_bytes() && room() == 0) spool_->press();
   fresh_waits_ = fresh_jobs_lack_memory(board_, options());
   spool_->poke();
   progress_.follow(state(), shard_.context.clock.steady());

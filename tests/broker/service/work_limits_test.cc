@@ -45,6 +45,22 @@ TEST_F(WorkLimits, BlockedJobsGetHalfOfTheGroupsMemory) {
   EXPECT_EQ(take(one), "p2 0-499");
 }
 
+/// Running jobs can't leave the memory. The second queue begins when the first one has taken all that it can.
+TEST_F(WorkLimits, AQueueThatFillsTheMemoryLeavesAReserveToOthers) {
+  options.queues.memory_bytes = 4000 * kJobRangeBytes;
+  begin({.lease = 1h, .per_key = 10'000});
+  for (int nth = 0; nth < 5; ++nth) publish(std::vector<TestJob>(1000, {.key = "a"}));
+  TestWorker& one = worker();
+  while (!take(one, {50}).empty()) run();
+  ASSERT_TRUE(figures().at_memory_limit());
+  submit(AttachQueueCommand{partition(), QueueId(78), "other", {}});
+  TestWorker& other = worker();
+  other.request.id = QueueId(78);
+  connect(other);
+  EXPECT_EQ(take(other, {300}), "0-299");
+  EXPECT_LE(memory_bytes(), options.queues.memory_bytes);
+}
+
 TEST_F(WorkLimits, AJobThatKillsItsWorkerUsesUpOnlyItsOwnAttempts) {
   begin({.attempts = 4, .backoff = {10s}});
   publish(8);

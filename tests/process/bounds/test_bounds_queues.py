@@ -169,7 +169,8 @@ class ManyOpenJobs(QueueBounds):
         self.serve("during")
         jobs = self.counted()
         open_jobs = jobs.running + jobs.waiting + jobs.blocked
-        self.assertTrue(330 < self.jobs_mib * MIB / open_jobs < 1200, f"the bytes for each of {open_jobs} jobs")
+        without_reserve = self.jobs_mib * MIB * 3 / 4
+        self.assertTrue(330 < without_reserve / open_jobs < 1200, f"the bytes for each of {open_jobs} jobs")
         peak, told = self.watch.stop(), [witness.end() for witness in self.witnesses]
         self.node.kill()
         self.node.start()
