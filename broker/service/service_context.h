@@ -84,6 +84,7 @@ enum class StoredKind : std::uint8_t {
   transactions,
   queues,
   issuers,
+  spools,
   runs
 };
 

@@ -112,6 +112,10 @@ void fuzz_runs(std::string_view edit) {
       const SpoolRun removed = run.removed();
       require(runs.at(run.last) != nullptr && runs.apply(encode_runs({&removed, 1})).has_value());
     }
+  while (const SpoolRun* const run = runs.from(Offset(0))) {
+    const SpoolRun removed = run->removed();
+    require(run->kind == RunKind::blocked && runs.apply(encode_runs({&removed, 1})).has_value());
+  }
   require(runs.empty() && runs.bytes() == 0);
 }
 

@@ -67,9 +67,16 @@ void add_job_ages(const JobBoard& board, std::int64_t now_ms, pb::LedQueue& into
 }
 
 void add_blocking_job(const JobBoard& board, std::int64_t now_ms, pb::LedQueue& into) {
-  std::uint64_t longest_key = 0, last_key = 0, length = 0;
-  for (const auto& [key, line, offset] : board.index().blocked) {
-    length = std::exchange(last_key, key) == key ? length + 1 : 1;
+  const auto& open = board.index().blocked;
+  const auto& parts = board.spooled_lines().parts;
+  std::uint64_t longest_key = 0;
+  // Both sets are sorted by key.
+  for (auto [job, part] = std::pair(open.begin(), parts.begin()); job != open.end() || part != parts.end();) {
+    const std::uint64_t key =
+        std::min(job == open.end() ? UINT64_MAX : std::get<0>(*job), part == parts.end() ? UINT64_MAX : part->key);
+    std::uint64_t length = 0;
+    for (; job != open.end() && std::get<0>(*job) == key; ++job) ++length;
+    for (; part != parts.end() && part->key == key; ++part) length += board.state().runs.from(part->run)->jobs;
     if (length <= into.blocked_by_it()) continue;
     into.set_blocked_by_it(length);
     longest_key = key;
@@ -96,18 +103,21 @@ void add_board_figures(const JobBoard& board, const QueueOptions& options, Offse
   into.set_paused(state.rules.paused);
   into.set_keep(state.keeps());
 
-  const std::uint64_t due = state.runs.due_jobs(now_ms);
+  const std::uint64_t due = state.runs.due_jobs(now_ms), unblocked = board.spooled_lines().due_keys.size();
   into.set_unread(size_of({state.next, std::max(state.next, end)}));
-  into.set_ready(index.count(JobState::ready) + into.unread() + due);
+  into.set_ready(index.count(JobState::ready) + into.unread() + due + unblocked);
   into.set_running(index.count(JobState::running));
   into.set_waiting(index.count(JobState::waiting) + state.runs.waiting_jobs() - due);
-  into.set_blocked(index.count(JobState::blocked));
+  into.set_blocked(index.count(JobState::blocked) + state.runs.blocked_jobs() - unblocked);
   into.set_dead(index.count(JobState::dead) + state.runs.dead_jobs());
   into.set_next(state.next.value);
   const auto& ranges = state.jobs.ranges();
   const auto alive =
       std::ranges::find_if(ranges, [](const auto& one) { return one.second.job.state != JobState::dead; });
-  into.set_lowest((alive == ranges.end() ? state.next : alive->first).value);
+  Offset lowest = alive == ranges.end() ? state.next : alive->first;
+  for (const SpooledLines::Part& part : board.spooled_lines().parts)
+    lowest = std::min(lowest, state.runs.from(part.run)->head);
+  into.set_lowest(lowest.value);
   into.set_runs(state.runs.size());
   into.set_open_jobs(state.jobs.size());
   into.set_memory_bytes(state.jobs.memory_bytes());

@@ -1,6 +1,7 @@
 #include "broker/core/queues/job_board.h"
 
 #include <algorithm>
+#include <span>
 
 #include "broker/core/queues/spool_id.h"
 
@@ -12,6 +13,14 @@ JobBoard::JobBoard(const QueueState& applied, QueueChanges& changes, JobMemory& 
   for (const auto& [from, range] : applied.jobs.ranges()) {
     state_.jobs.put({from, range.to}, range.job);
     last_line_ = std::max(last_line_, range.job.line);
+  }
+  const RunSet& runs = state_.runs;
+  for (const SpoolRun* run = runs.from(Offset(0)); run != nullptr && runs.blocked_jobs() != 0;
+       run = runs.from(run->last.next())) {
+    if (run->kind != RunKind::blocked) continue;
+    lines_.parts.insert(SpooledLines::part_of(*run));
+    last_line_ = std::max(last_line_, static_cast<std::uint64_t>(run->last_due_ms));
+    note_if_due(run->key);
   }
   // The last leader may have freed a key with its last command.
   for (const auto& [key, line, offset] : index_.blocked)
@@ -32,7 +41,7 @@ void JobBoard::line_up(OffsetRange range, OpenJob job) {
   job.state = JobState::ready;
   if (job.key != 0 && job.line == 0) {
     job.line = ++last_line_;
-    if (!has_room(job.key) || first_blocked(job.key)) job.state = JobState::blocked;
+    if (!has_room(job.key) || first_blocked(job.key) || lines_.first(job.key)) job.state = JobState::blocked;
   }
   put(range, std::move(job));
 }
@@ -45,7 +54,7 @@ std::uint64_t JobBoard::erase(OffsetRange range) {
 }
 
 void JobBoard::note_freed_keys(const OffsetRange& range) {
-  if (index_.blocked.empty()) return;
+  if (index_.blocked.empty() && lines_.parts.empty()) return;
   for (auto at = jobs().from(range.from); at != jobs().ranges().end() && at->first < range.to; ++at)
     if (const OpenJob& job = at->second.job; job.line != 0 && job.state != JobState::blocked)
       freed_keys_.push_back(job.key);
@@ -62,17 +71,28 @@ std::optional<Offset> JobBoard::first_blocked(std::uint64_t key) const {
   return std::get<Offset>(*first);
 }
 
+/// Returns whether the key is among the due ones now.
+bool JobBoard::note_if_due(std::uint64_t key) {
+  const auto run = lines_.first(key);
+  const std::optional<Offset> open = run ? first_blocked(key) : std::nullopt;
+  const bool is_due = run && has_room(key) && (!open || run->line < jobs().find(*open)->line);
+  is_due ? void(lines_.due_keys.insert(key)) : void(lines_.due_keys.erase(key));
+  return is_due;
+}
+
+bool JobBoard::unblock(std::uint64_t key, std::int64_t now_ms) {
+  const std::optional<Offset> next = !note_if_due(key) && has_room(key) ? first_blocked(key) : std::nullopt;
+  if (!next) return false;
+  OpenJob job = *jobs().find(*next);
+  job.state = JobState::ready;
+  job.time_ms = now_ms;
+  put(range_of(*next), std::move(job));
+  return true;
+}
+
 bool JobBoard::unblock_next(std::int64_t now_ms) {
-  for (; !freed_keys_.empty(); freed_keys_.pop_back()) {
-    const std::uint64_t key = freed_keys_.back();
-    const std::optional<Offset> next = has_room(key) ? first_blocked(key) : std::nullopt;
-    if (!next) continue;
-    OpenJob job = *jobs().find(*next);
-    job.state = JobState::ready;
-    job.time_ms = now_ms;
-    put(range_of(*next), std::move(job));
-    return true;
-  }
+  for (; !freed_keys_.empty(); freed_keys_.pop_back())
+    if (unblock(freed_keys_.back(), now_ms)) return true;
   return false;
 }
 
@@ -103,7 +123,19 @@ void JobBoard::set_spool(const TopicId& spool, std::uint64_t segment_bytes) {
 }
 
 void JobBoard::edit_runs(std::string_view edit) {
+  const std::size_t known_keys = freed_keys_.size();
+  for (const SpoolRun& run : decode_runs(state_.rules.per_key != 0 ? edit : "").value_or(std::vector<SpoolRun>())) {
+    if (const SpoolRun* const old = state_.runs.from(run.last);
+        old != nullptr && old->last == run.last && old->kind == RunKind::blocked) {
+      lines_.parts.erase(SpooledLines::part_of(*old));
+      freed_keys_.push_back(old->key);
+    }
+    if (run.kind != RunKind::blocked || run.jobs == 0) continue;
+    lines_.parts.insert(SpooledLines::part_of(run));
+    freed_keys_.push_back(run.key);
+  }
   CHECK(state_.runs.apply(edit).has_value(), "the leader's edit fits its runs");
+  for (const std::uint64_t key : std::span(freed_keys_).subspan(known_keys)) note_if_due(key);
   changes_.of(state_).edit_runs(edit);
 }
 

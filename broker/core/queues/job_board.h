@@ -11,6 +11,7 @@
 
 #include "broker/core/queues/job_index.h"
 #include "broker/core/queues/queue_changes.h"
+#include "broker/core/queues/spooled_lines.h"
 
 namespace sluice::broker {
 
@@ -22,6 +23,7 @@ class JobBoard {
   const QueueState& state() const { return state_; }
   const OpenJobs& jobs() const { return state_.jobs; }
   const JobIndex& index() const { return index_; }
+  const SpooledLines& spooled_lines() const { return lines_; }
 
   // ---- Changes for all replicas. Each may invalidate the iterators of jobs() and index() ----
 
@@ -33,6 +35,8 @@ class JobBoard {
   std::uint64_t erase(OffsetRange range);
   /// Makes the next job ready whose key was freed. False: no key is left to look at.
   bool unblock_next(std::int64_t now_ms);
+  /// The same for one key. False: its next job must wait, or is in a run.
+  bool unblock(std::uint64_t key, std::int64_t now_ms);
   void set_next(Offset next);
   void count(JobEvent event, std::uint64_t jobs);
   void note(JobEvent event, JobNote note);
@@ -54,9 +58,11 @@ class JobBoard {
   void note_freed_keys(const OffsetRange& range);
   bool has_room(std::uint64_t key) const;
   std::optional<Offset> first_blocked(std::uint64_t key) const;
+  bool note_if_due(std::uint64_t key);
 
   QueueState state_;
   JobIndex index_;
+  SpooledLines lines_;
   QueueChanges& changes_;
   std::uint64_t last_line_ = 0;
   std::vector<std::uint64_t> freed_keys_;

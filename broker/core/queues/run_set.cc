@@ -10,20 +10,8 @@ namespace {
 constexpr std::size_t kRunsOfBlock = 256;
 constexpr std::size_t kRunsOfChunk = 1024;
 
-Result<std::vector<SpoolRun>> decode_runs(std::string_view edit) {
-  std::vector<SpoolRun> runs;
-  for (ByteReader in(as_bytes(edit)); in.remaining() > 0;) {
-    const auto number = [&in] { return in.le<std::int64_t>(); };
-    const SpoolRun run{
-        Offset(number()), in.le<std::uint32_t>(), in.le<std::uint32_t>(),        number(), number(), Offset(number()),
-        Offset(number()), Offset(number()),       RunKind{in.le<std::uint8_t>()}};
-    if (in.failed() || run.kind > RunKind::unreadable || run.last.value < std::int64_t{run.jobs} - 1 ||
-        run.last.value == INT64_MAX || run.next_due_ms > run.last_due_ms)
-      return fail(Errc::malformed, "a run of a spool does not follow its format");
-    runs.push_back(run);
-  }
-  return runs;
-}
+/// The index in the arrays of the sums.
+std::size_t sum_of(RunKind kind) { return kind == RunKind::blocked ? 2 : is_dead(kind) ? 1 : 0; }
 
 void keep_earlier(std::optional<DueOrder>& first, const DueOrder& other) {
   if (!first || other < *first) first = other;
@@ -50,8 +38,25 @@ std::string encode_runs(std::span<const SpoolRun> runs) {
          {run.next_due_ms, run.last_due_ms, run.head.value, run.lowest.value, run.highest.value})
       out.le(number);
     out.le(static_cast<std::uint8_t>(run.kind));
+    if (run.kind == RunKind::blocked) out.le(run.key);
   }
   return std::string(as_text(out.span()));
+}
+
+Result<std::vector<SpoolRun>> decode_runs(std::string_view edit) {
+  std::vector<SpoolRun> runs;
+  for (ByteReader in(as_bytes(edit)); in.remaining() > 0;) {
+    const auto number = [&in] { return in.le<std::int64_t>(); };
+    SpoolRun run{Offset(number()), in.le<std::uint32_t>(), in.le<std::uint32_t>(), number(),
+                 number(),         Offset(number()),       Offset(number()),       Offset(number())};
+    run.kind = RunKind{in.le<std::uint8_t>()};
+    if (run.kind == RunKind::blocked) run.key = in.le<std::uint64_t>();
+    if (in.failed() || run.kind > RunKind::blocked || run.last.value < std::int64_t{run.jobs} - 1 ||
+        run.last.value == INT64_MAX || run.next_due_ms > run.last_due_ms)
+      return fail(Errc::malformed, "a run of a spool does not follow its format");
+    runs.push_back(run);
+  }
+  return runs;
 }
 
 std::vector<SpoolRun>& RunSet::Block::edit() {
@@ -117,15 +122,15 @@ void RunSet::sum_up() {
       block.sums = Sums{.runs = block.runs->size()};
       for (const SpoolRun& run : *block.runs) {
         block.sums->bytes += run.bytes;
-        block.sums->jobs[is_dead(run.kind)] += run.jobs;
-        keep_earlier(block.sums->first[is_dead(run.kind)], run.order());
+        block.sums->jobs[sum_of(run.kind)] += run.jobs;
+        keep_earlier(block.sums->first[sum_of(run.kind)], run.order());
       }
     }
     total_.runs += block.sums->runs;
     total_.bytes += block.sums->bytes;
-    for (const bool dead : {false, true}) {
-      total_.jobs[dead] += block.sums->jobs[dead];
-      if (block.sums->first[dead]) keep_earlier(total_.first[dead], *block.sums->first[dead]);
+    for (std::size_t nth = 0; nth < total_.jobs.size(); ++nth) {
+      total_.jobs[nth] += block.sums->jobs[nth];
+      if (block.sums->first[nth]) keep_earlier(total_.first[nth], *block.sums->first[nth]);
     }
   }
 }
@@ -143,7 +148,7 @@ std::uint64_t RunSet::due_jobs(std::int64_t now_ms) const {
   std::uint64_t due = 0;
   for (const Block& block : blocks_) {
     if (!block.sums->first[0] || block.sums->first[0]->first > now_ms) continue;
-    for (const SpoolRun& run : *block.runs) due += is_dead(run.kind) ? 0 : run.due_jobs(now_ms);
+    for (const SpoolRun& run : *block.runs) due += sum_of(run.kind) != 0 ? 0 : run.due_jobs(now_ms);
   }
   return due;
 }
@@ -181,7 +186,7 @@ std::vector<SpoolRun> RunSet::earliest(bool dead, std::int64_t until_ms, std::si
   const auto is_among = [&](const DueOrder& order) { return heap.size() < most || order < heap.front().order(); };
   for (auto next = due.begin(); next != needed && is_among(next->first); ++next)
     for (const SpoolRun& run : *next->second->runs) {
-      if (run.next_due_ms > until_ms || is_dead(run.kind) != dead || !is_among(run.order())) continue;
+      if (run.next_due_ms > until_ms || sum_of(run.kind) != std::size_t{dead} || !is_among(run.order())) continue;
       heap.push_back(run);
       std::ranges::push_heap(heap, {}, &SpoolRun::order);
       if (heap.size() <= most) continue;

@@ -7,6 +7,8 @@
 //
 //   last i64, jobs u32, bytes u32, next due i64, last due i64, head i64, lowest i64, highest i64, kind u8
 //
+// From level 3 on, a blocked run ends with its key (u64).
+//
 // Invariants: runs do not overlap. No run and no block is empty. Owner: the state of a queue in a partition.
 #pragma once
 
@@ -30,8 +32,9 @@ enum class RunKind : std::uint8_t {
   redriven,    ///< all jobs are due at the run's time, and have used no attempt
   dead,        ///< the due times are the times of death
   unreadable,  ///< dead jobs without records
+  blocked,     ///< level 3: jobs in the line of one key. The due times are their numbers in that line
 };
-inline bool is_dead(RunKind kind) { return kind >= RunKind::dead; }
+inline bool is_dead(RunKind kind) { return kind == RunKind::dead || kind == RunKind::unreadable; }
 
 /// A job's due time in milliseconds, and its offset. Jobs become due in this order.
 using DueOrder = std::pair<std::int64_t, Offset>;
@@ -44,6 +47,7 @@ struct SpoolRun {
   Offset head = {};                  ///< the next job
   Offset lowest = {}, highest = {};  ///< no job lies outside of these
   RunKind kind = RunKind::waiting;
+  std::uint64_t key = 0;  ///< of a blocked run
 
   Offset next() const { return last.plus(1 - std::int64_t{jobs}); }
   DueOrder order() const { return {next_due_ms, head}; }
@@ -52,10 +56,12 @@ struct SpoolRun {
   SpoolRun removed() const { return {.last = last}; }
   friend bool operator==(const SpoolRun&, const SpoolRun&) = default;
 };
-static_assert(sizeof(SpoolRun) == 64);
+static_assert(sizeof(SpoolRun) == 72);
 
 /// Returns an edit for RunSet::apply().
 std::string encode_runs(std::span<const SpoolRun> runs);
+/// Errors: malformed.
+Result<std::vector<SpoolRun>> decode_runs(std::string_view edit);
 
 class RunSet {
  public:
@@ -69,6 +75,7 @@ class RunSet {
   std::uint64_t bytes() const { return total_.bytes; }
   std::uint64_t waiting_jobs() const { return total_.jobs[0]; }  ///< including due ones
   std::uint64_t dead_jobs() const { return total_.jobs[1]; }
+  std::uint64_t blocked_jobs() const { return total_.jobs[2]; }
   std::optional<DueOrder> first_due() const { return total_.first[0]; }
   std::optional<DueOrder> first_dead() const { return total_.first[1]; }
   std::uint64_t due_jobs(std::int64_t now_ms) const;
@@ -79,18 +86,18 @@ class RunSet {
   /// The run that has a job at this place, or nullptr.
   const SpoolRun* at(Offset place) const;
   bool contains(const SpoolRun& run) const;
-  /// The dead runs, or the others, whose heads are due first. They are in that order, and due at `until_ms`.
+  /// The dead runs, or the waiting ones, whose heads are due first. They are in that order, and due at `until_ms`.
   std::vector<SpoolRun> earliest(bool dead, std::int64_t until_ms, std::size_t most) const;
 
   friend bool operator==(const RunSet& one, const RunSet& other);
 
  private:
-  /// The arrays have the dead runs in their second places.
+  /// The arrays have the waiting, the dead and the blocked runs.
   struct Sums {
     std::size_t runs = 0;
     std::uint64_t bytes = 0;
-    std::array<std::uint64_t, 2> jobs = {};
-    std::array<std::optional<DueOrder>, 2> first = {};
+    std::array<std::uint64_t, 3> jobs = {};
+    std::array<std::optional<DueOrder>, 3> first = {};
   };
   struct Block {
     std::shared_ptr<std::vector<SpoolRun>> runs;

@@ -76,7 +76,7 @@ std::size_t RunWriter::most_bytes_of(const SpooledJob& job) {
          job.record.key.value_or(ByteSpan()).size() + job.record.value.value_or(ByteSpan()).size();
 }
 
-void RunWriter::add(const SpooledJob& job) {
+void RunWriter::add(const SpooledJob& job, std::uint64_t key) {
   const std::size_t position = values_.size();
   values_.le(kSpoolVersion);
   values_.zigzag64(job.record.offset.value);
@@ -90,13 +90,13 @@ void RunWriter::add(const SpooledJob& job) {
   write_job_part(values_, job.record.value);
   values_.raw(job.record.headers);
   jobs_.push_back({job.order(), job.place, static_cast<std::uint32_t>(position),
-                   static_cast<std::uint32_t>(values_.size() - position)});
+                   static_cast<std::uint32_t>(values_.size() - position), key});
 }
 
 std::size_t RunWriter::bytes() const { return values_.size() + jobs_.size() * kMostRecordFrameBytes / 2; }
 
 RunWriter::Written RunWriter::finish(Offset first_place, std::size_t batch_bytes) {
-  std::ranges::sort(jobs_, {}, &Added::order);
+  std::ranges::sort(jobs_, {}, [](const Added& job) { return std::pair(job.key, job.order); });
   Written written;
   BatchBuilder builder({});
   std::size_t value_bytes = 0;
@@ -112,7 +112,7 @@ RunWriter::Written RunWriter::finish(Offset first_place, std::size_t batch_bytes
     if (builder.count() > 0 && with_job > batch_bytes) end_batch();
     builder.add(-1, std::nullopt, values_.span().subspan(job.position, job.size));
     value_bytes += job.size;
-    written.entries.push_back({job.order, first_place.plus(std::ssize(written.entries)), job.size});
+    written.entries.push_back({job.order, first_place.plus(std::ssize(written.entries)), job.size, job.key});
     written.former_places.push_back(job.place);
   }
   end_batch();
@@ -123,6 +123,7 @@ SpoolRun run_of(std::span<const RunEntry> entries, RunKind kind) {
   const auto [due_ms, head] = entries.front().order;
   SpoolRun run{
       entries.back().place, static_cast<std::uint32_t>(entries.size()), 0, due_ms, due_ms, head, head, head, kind};
+  run.key = entries.front().key;
   for (const RunEntry& entry : entries) {
     run.bytes += entry.bytes;
     run.last_due_ms = std::max(run.last_due_ms, entry.order.first);
@@ -136,7 +137,7 @@ std::string edit_without(const SpoolRun& run, std::span<const SpooledJob> jobs, 
   std::vector<RunEntry> before, behind;
   for (const SpooledJob& job : jobs)
     if (job.place != place)
-      (job.place < place ? before : behind).push_back({job.within(run).order(), job.place, job.bytes});
+      (job.place < place ? before : behind).push_back({job.within(run).order(), job.place, job.bytes, run.key});
   std::vector<SpoolRun> edit{behind.empty() ? run.removed() : run_of(behind, run.kind)};
   if (!before.empty()) edit.push_back(run_of(before, run.kind));
   return encode_runs(edit);

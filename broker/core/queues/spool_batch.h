@@ -20,7 +20,7 @@ namespace sluice::broker {
 struct SpooledJob {
   RecordView record;  ///< with the job's offset
   LeaderEpoch epoch;
-  std::int64_t due_ms = 0;  ///< of a dead job: the time of its death
+  std::int64_t due_ms = 0;  ///< of a dead job: the time of its death; of a blocked one: its number in the line
   std::uint32_t attempts = 0;
   std::string_view reason = {};
   Offset place = {};        ///< in the spool
@@ -39,6 +39,7 @@ struct RunEntry {
   DueOrder order;
   Offset place;
   std::uint32_t bytes = 0;
+  std::uint64_t key = 0;  ///< of a blocked job
 };
 /// The entries are not empty, and their places follow each other.
 SpoolRun run_of(std::span<const RunEntry> entries, RunKind kind);
@@ -48,12 +49,13 @@ SpoolRun run_behind(SpoolRun run, std::span<const SpooledJob> jobs, std::size_t 
 /// Returns the edit that takes one job out of a run, and leaves two runs at most. `jobs` are all of the run.
 std::string edit_without(const SpoolRun& run, std::span<const SpooledJob> jobs, Offset place);
 
-/// Collects copies of jobs, and makes the batches of one run.
+/// Collects copies of jobs, and makes the batches of one run, or of one for each key.
 class RunWriter {
  public:
   /// An upper bound of the size of a batch with only this job.
   static std::size_t most_bytes_of(const SpooledJob& job);
-  void add(const SpooledJob& job);
+  /// Only blocked jobs have a `key`.
+  void add(const SpooledJob& job, std::uint64_t key = 0);
   /// The approximate size of the batches.
   std::size_t bytes() const;
   bool empty() const { return jobs_.empty(); }
@@ -71,6 +73,7 @@ class RunWriter {
     DueOrder order;
     Offset place;
     std::uint32_t position = 0, size = 0;
+    std::uint64_t key = 0;
   };
   ByteWriter values_;
   std::vector<Added> jobs_;

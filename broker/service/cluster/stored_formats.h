@@ -22,6 +22,8 @@ inline constexpr StoredFormats kRepairFormats{StoredKind::transactions, kLevelOf
 /// Only for the check. Older releases ignore the rows of these CAs, but their nodes could not renew a certificate.
 inline constexpr StoredFormats kMeshCaFormats{StoredKind::auth, kLevelOfMeshCas};
 inline constexpr StoredFormats kQueueFormats{StoredKind::queues, kLevelOfQueues};
+/// The runs of spools that run_set.h marks with level 3.
+inline constexpr StoredFormats kSpoolFormats{StoredKind::spools, kLevelOfSpooledKeys};
 inline constexpr StoredFormats kIssuerFormats{StoredKind::issuers, kLevelOfIssuers};
 /// The journal's entries of direct writes.
 inline constexpr StoredFormats kRunFormats{StoredKind::runs, kLevelOfRuns};

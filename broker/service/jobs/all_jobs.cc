@@ -44,6 +44,7 @@ void walk_runs(const JobsStepPtr& step, Offset from) {
     SpoolRun run = *runs.from(from);
     from = run.last.next();
     const JobState state = is_dead(run.kind)                ? JobState::dead
+                           : run.kind == RunKind::blocked   ? JobState::blocked
                            : run.last_due_ms > step->now_ms ? JobState::waiting
                                                             : JobState::ready;
     if (!step->chooses(state) || (redrives && run.kind == RunKind::unreadable)) continue;

@@ -87,6 +87,7 @@ pb::JobsAnswer::Job& JobsStep::show(const SpooledJob& job, const SpoolRun& run, 
 }
 
 JobState JobsStep::state_of(const SpooledJob& job, const SpoolRun& run) const {
+  if (run.kind == RunKind::blocked) return JobState::blocked;
   return is_dead(run.kind) ? JobState::dead : job.within(run).due_ms > now_ms ? JobState::waiting : JobState::ready;
 }
 

@@ -77,6 +77,7 @@ void peek_unread(const JobsStepPtr& step, Offset from) {
 // ---- Runs ----
 
 bool may_have_peeked_jobs(const JobsStep& step, const SpoolRun& run) {
+  if (run.kind == RunKind::blocked) return peeks_at(step, JobState::blocked);
   if (is_dead(run.kind)) return peeks_at(step, JobState::dead);
   return (peeks_at(step, JobState::ready) && run.next_due_ms <= step.now_ms) ||
          (peeks_at(step, JobState::waiting) && run.last_due_ms > step.now_ms);

@@ -84,6 +84,7 @@ void QueueService::row_changed(std::string_view key, QueueId before) {
   };
   if (queue) {
     mark_member(context_, kQueueFormats);
+    if (has_formats(context_, kSpoolFormats)) mark_member(context_, kSpoolFormats);
     resume_later(*queue);  // a write may be applied after its job has given up
   }
   if (topic && context_.view.find(*topic) == nullptr)

@@ -14,7 +14,7 @@ namespace {
 Millis spool_tick_of(const SpoolOptions& options) { return std::max(options.open_ahead, Millis(100)); }
 
 bool has_jobs_for_spool(const JobIndex& index) {
-  return index.count(JobState::waiting) + index.count(JobState::dead) > 0;
+  return index.count(JobState::waiting) + index.count(JobState::blocked) + index.count(JobState::dead) > 0;
 }
 }  // namespace
 
@@ -60,7 +60,8 @@ void Spool::poke() {
 }
 
 void Spool::press() {
-  if (resting_jobs(host_.board().index()) > 0) parts().mover.press();
+  const JobIndex& index = host_.board().index();
+  if (resting_jobs(index) > 0 || !index.blocked.empty()) parts().mover.press();
 }
 
 void Spool::free_below(Offset offset) { parts().mover.free_below(offset); }
@@ -109,6 +110,12 @@ void Spool::add_figures(pb::LedQueue& into) const {
   if (const auto& id = host_.board().state().spool)
     if (const Partition* const spool = host_.replica()->find(*id)) into.set_spool_bytes(spool->size_bytes());
   if (!parts_) return;
+  // A limit that the next move lifts has stopped nothing.
+  if (parts_->mover.makes_room()) {
+    into.clear_at_open_limit();
+    into.clear_at_memory_limit();
+    into.clear_at_blocked_limit();
+  }
   const SpoolMover::Obstacles& obstacles = parts_->mover.obstacles();
   into.set_disk_full(into.disk_full() || obstacles.disk_full);
   into.set_at_spool_limit(obstacles.spool_limit);

@@ -2,7 +2,7 @@
 // side: SpoolMover fills the spool, SpoolOpener takes due jobs out, and SpoolSweeper frees its space. None of them holds a
 // job. Each compares the board with what it has read, before it changes something.
 //
-// The parts and the timer exist only from the first waiting or dead job on. After the leader's end no callback is called.
+// The parts and the timer exist only from the first waiting, blocked or dead job on. After the leader's end no callback is called.
 // Owner: the queue's leader. Thread safety: the shard's thread.
 #pragma once
 

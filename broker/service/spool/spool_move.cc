@@ -35,8 +35,10 @@ class SpoolMove : public std::enable_shared_from_this<SpoolMove> {
       ++moved_.compacted;
       return true;
     }
-    const std::int64_t due_ms =
-        seen.job.state == JobState::ready ? std::min(seen.job.time_ms, site_.now_ms()) : seen.job.time_ms;
+    const bool is_lined = plan_.kind == RunKind::blocked;
+    const std::int64_t due_ms = is_lined                            ? static_cast<std::int64_t>(seen.job.line)
+                                : seen.job.state == JobState::ready ? std::min(seen.job.time_ms, site_.now_ms())
+                                                                    : seen.job.time_ms;
     SpooledJob job{found.record != nullptr ? *found.record : RecordView(),
                    found.epoch,
                    due_ms,
@@ -48,7 +50,7 @@ class SpoolMove : public std::enable_shared_from_this<SpoolMove> {
         RunWriter::most_bytes_of(job) > site_.replica().most_batch_bytes())
       moved_.unmovable.push_back(seen.offset);
     else
-      writer_.add(job);
+      writer_.add(job, is_lined ? seen.job.key : 0);
     return writer_.bytes() < plan_.most_bytes;
   }
 
@@ -56,7 +58,8 @@ class SpoolMove : public std::enable_shared_from_this<SpoolMove> {
     if (nth == plan_.runs.size()) return append();
     read_whole_run(site_, plan_.runs[nth], [self = shared_from_this(), nth](const Result<SpoolPage>& page) {
       if (!page) return self->end(fail(page.error()));
-      for (const SpooledJob& job : page->jobs) self->writer_.add(job.within(self->plan_.runs[nth]));
+      const SpoolRun& run = self->plan_.runs[nth];
+      for (const SpooledJob& job : page->jobs) self->writer_.add(job.within(run), run.key);
       self->copy_run(nth + 1);
     });
   }
@@ -137,9 +140,12 @@ class SpoolMove : public std::enable_shared_from_this<SpoolMove> {
       for (const SpoolRun* run = runs.from(copied.next()); run != nullptr && run->last <= copied.last;
            run = runs.from(run->last.next()))
         if (was_copied(*run)) edit.push_back(run->removed());
-    const std::size_t most_edits = edit.size() + std::min(kMostPiecesOfRun, edit.size() + plan_.spare_runs);
+    const std::size_t most_pieces = kMostPiecesOfRun + (plan_.kind == RunKind::blocked ? kMostMovedLines : 0);
+    const std::size_t most_edits = edit.size() + std::min(most_pieces, edit.size() + plan_.spare_runs);
     for (std::size_t first = 0, end = 1; end <= entries.size(); ++end) {
-      if (end < entries.size() && entries[end].place == entries[end - 1].place.next()) continue;
+      if (end < entries.size() && entries[end].place == entries[end - 1].place.next() &&
+          entries[end].key == entries[first].key)
+        continue;
       edit.push_back(run_of(entries.subspan(first, end - first), *plan_.kind));
       first = end;
     }

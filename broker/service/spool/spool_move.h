@@ -9,6 +9,9 @@
 
 namespace sluice::broker {
 
+/// A move has blocked jobs of at most so many keys or runs.
+inline constexpr std::size_t kMostMovedLines = 128;
+
 /// It has either open jobs or runs.
 struct MovePlan {
   std::optional<RunKind> kind = {};  ///< of the new run; nullopt: the jobs stay open, and only get new places

@@ -1,10 +1,15 @@
 #include "broker/service/spool/spool_mover.h"
 
 #include <algorithm>
+#include <string_view>
 
+#include "broker/service/cluster/stored_formats.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
+namespace {
+constexpr std::string_view kNewRuns = "such jobs in spools";
+}
 
 void SpoolMover::poke() {
   const std::uint64_t resting = resting_jobs(site_.board().index());
@@ -14,13 +19,17 @@ void SpoolMover::poke() {
 
 void SpoolMover::press() {
   pressed_ = true;
-  if (resting_jobs(site_.board().index()) > staying_jobs_) ask_for_turn();
+  const JobIndex& index = site_.board().index();
+  if (resting_jobs(index) > staying_jobs_ || (!index.blocked.empty() && !lines_stay_)) ask_for_turn();
 }
 
 void SpoolMover::make_room(bool for_due_jobs) {
   const bool waited = std::exchange(due_jobs_wait_, for_due_jobs);
   if (!for_due_jobs) return;
-  if (!waited) staying_jobs_ = 0;  // plan_return() may take those that had to stay
+  if (!waited) {  // plan_return() may take those that had to stay
+    staying_jobs_ = 0;
+    lines_stay_ = false;
+  }
   press();
 }
 
@@ -41,9 +50,10 @@ void SpoolMover::tick() {
   // The other partitions of the Raft group need this memory, too.
   const JobIndex& index = site_.board().index();
   pressed_ |= resting_jobs(index) > 0 && index.memory.used_bytes > index.memory.common_bytes() / 4 * 3;
+  lines_stay_ = false;
   if (index.places.empty()) placed_jobs_ = placed_bytes_ = 0;
   const Partition* const spool = site_.spool();
-  if (std::exchange(rests_, false) || pressed_ || free_below_ > Offset(0) ||
+  if (std::exchange(rests_, false) || pressed_ || has_crowding_lines() || free_below_ > Offset(0) ||
       resting_jobs(index) >= site_.options().move_at_jobs || site_.context.clock.steady() < site_.share.joins_until ||
       (spool != nullptr && is_mostly_garbage(spool->size_bytes())) || !plan_rescue().empty())
     ask_for_turn();
@@ -57,15 +67,25 @@ void SpoolMover::ask_for_turn() {
 
 void SpoolMover::take_turn() {
   has_turn_ = true;
+  has_level_ = check_formats(site_.context, kSpoolFormats, Errc::unsupported, kNewRuns).has_value();
   MovePlan plan = site_.context.draining ? MovePlan() : next_plan();
   // Only a recovered copy lacks its spool, and its queue was being deleted.
   if (plan.empty() || (site_.state().spool && site_.spool() == nullptr)) {
     rests_ = !plan.empty() || site_.context.draining || obstacles_.disk_full || obstacles_.spool_limit ||
              obstacles_.run_limit;
+    stuck_ = pressed_ && site_.host.room() == 0;
+    lines_stay_ |= stuck_ || due_jobs_wait_;
     pressed_ &= rests_;
     obstacles_.error.reset();
     return end_turn();
   }
+  if (plan.kind >= RunKind::blocked && !has_formats(site_.context, kSpoolFormats))
+    return allow_formats(site_.context, kSpoolFormats, Errc::unsupported, kNewRuns,
+                         site_.guarded([this](const Result<void>& allowed) {
+                           if (allowed) return take_turn();
+                           took(fail(allowed.error()), false);
+                           end_turn();
+                         }));
   if (!site_.state().spool) {
     site_.board().set_spool(site_.context.random.topic_id(), site_.options().segment_bytes);
     return site_.commit([this] { take_turn(); });
@@ -79,7 +99,7 @@ void SpoolMover::take_turn() {
 }
 
 void SpoolMover::took(const Result<Moved>& moved, bool stayed_open) {
-  rests_ = !moved || moved->jobs + moved->compacted + moved->unmovable.size() == 0;
+  stuck_ = rests_ = !moved || moved->jobs + moved->compacted + moved->unmovable.size() == 0;
   if (!moved) {
     const Errc code = moved.error().code;
     obstacles_.disk_full = code == Errc::no_space;

@@ -2,6 +2,7 @@
 //
 // Open jobs move when many are waiting or dead, when they fill a limit, and when retention comes near. The oldest jobs of the
 // spool move again when it is mostly garbage. Small runs are joined at the limit of runs.
+// Blocked jobs move only when the memory runs short, because most lines are short or soon gone.
 // Owner: Spool. Thread safety: the shard's thread.
 #pragma once
 
@@ -37,6 +38,8 @@ class SpoolMover {
   const Obstacles& obstacles() const { return obstacles_; }
   /// Whether the last move was refused or has failed. The next tick tries again.
   bool rests() const { return rests_; }
+  /// Whether jobs are on their way out of the memory.
+  bool makes_room() const { return busy_ && !stuck_; }
 
  private:
   void ask_for_turn();
@@ -56,16 +59,26 @@ class SpoolMover {
   MovePlan within_limits(MovePlan plan);
   bool add_range(MovePlan& plan, Offset first, Offset below, std::size_t most) const;
   std::size_t most_jobs() const;
+  std::size_t sharing_groups() const;
   std::size_t spare_runs() const;
+  std::size_t spare_small_runs() const;
   std::uint64_t live_bytes() const;
   bool is_mostly_garbage(std::uint64_t bytes) const;
   /// Jobs that are due by then would come back at once.
   std::int64_t soon_ms() const { return site_.now_ms() + 2 * site_.options().open_ahead.count(); }
 
+  // ---- spool_line_plans.cc ----
+  MovePlan plan_lines();
+  bool has_crowding_lines() const;
+  bool has_disk_for_lines() const;
+
   SpoolSite& site_;
   SpoolTurns::Ticket ticket_;
   bool busy_ = false, has_turn_ = false, rests_ = false, pressed_ = false;
   bool due_jobs_wait_ = false;
+  bool stuck_ = false;         ///< the last turn was pressed, and has moved nothing
+  bool lines_stay_ = false;    ///< no blocked job could move. The next tick ends that
+  bool has_level_ = false;     ///< at the last turn: the plans may use all kinds of runs
   bool cleans_first_ = false;  ///< cleaning and new jobs take turns
   Offset free_below_{0};
   std::uint64_t staying_jobs_ = 0;  ///< resting jobs that could not move at the last look

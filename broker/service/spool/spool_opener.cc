@@ -6,10 +6,7 @@
 namespace sluice::broker {
 namespace {
 
-constexpr std::size_t kRunsOfRound = 128;
 constexpr std::size_t kLeastWantedJobs = 512;
-constexpr std::size_t kMostHeadBytes = 256U << 10;
-constexpr std::size_t kOpenedJobChangeBytes = 64;
 constexpr std::size_t kSpoolCacheBytes = 4U << 20;
 
 std::size_t cached_size_of(const SharedBytes& batch) {
@@ -32,8 +29,8 @@ std::size_t SpoolOpener::wanted_jobs() const {
 }
 
 bool SpoolOpener::is_wanted() const {
-  return site_.state().runs.first_due() && !rests_ && site_.walks == 0 && !site_.state().rules.paused &&
-         2 * site_.board().index().spooled_ready_jobs < wanted_jobs();
+  return (site_.state().runs.first_due() || has_due_keys()) && !rests_ && site_.walks == 0 &&
+         !site_.state().rules.paused && 2 * site_.board().index().spooled_ready_jobs < wanted_jobs();
 }
 
 /// A few jobs may exceed the limits. Otherwise open jobs that wait for a full spool would keep it full.
@@ -51,6 +48,7 @@ std::int64_t SpoolOpener::lead_ms() const {
 
 std::optional<std::int64_t> SpoolOpener::next_round_ms() const {
   if (busy_ || !is_wanted()) return std::nullopt;
+  if (has_due_keys()) return 0;
   return std::max<std::int64_t>(site_.state().runs.first_due()->first, 0) - lead_ms() / 2;
 }
 
@@ -67,7 +65,7 @@ void SpoolOpener::poke() {
 
 void SpoolOpener::tick() {
   rests_ = false;
-  if (!site_.state().runs.first_due()) error_.reset();
+  if (!site_.state().runs.first_due() && !has_due_keys()) error_.reset();
   age_cache();
 }
 
@@ -76,6 +74,8 @@ void SpoolOpener::tick() {
 void SpoolOpener::begin_round() {
   const std::int64_t until_ms = site_.now_ms() + lead_ms();
   Round round{site_.state().runs.earliest(false, until_ms, kRunsOfRound + 1), until_ms};
+  lines_have_turn_ = has_due_keys() && (round.runs.empty() || !lines_have_turn_);
+  if (lines_have_turn_) return begin_round_of_lines();
   const std::size_t most_jobs = std::min(wanted_jobs(), room());
   std::vector<PageRange> heads;
   for (std::size_t jobs = 0; jobs < most_jobs && heads.size() < std::min(round.runs.size(), kRunsOfRound);) {
@@ -89,15 +89,24 @@ void SpoolOpener::begin_round() {
     heads.push_back({run.next(), std::min(run.last, run.next().plus(static_cast<std::int64_t>(2 * due + 8))), bytes});
     jobs += due;
   }
+  read_heads(std::move(heads),
+             [this, round = std::move(round)](const std::vector<SpoolPage>& pages) { open(round, pages); });
+}
+
+void SpoolOpener::read_heads(std::vector<PageRange> heads,
+                             UniqueFunction<void(const std::vector<SpoolPage>&)> open_jobs) {
   if (heads.empty()) return end_round();
-  read_pages(site_, std::move(heads), [this, round = std::move(round)](const Result<std::vector<SpoolPage>>& pages) {
-    error_ = pages || pages.error().code == Errc::not_ready ? std::nullopt : std::optional(pages.error());
-    rests_ = !pages;
-    if (!pages || site_.walks != 0) return end_round();
-    open(round, *pages);
-    ticket_.give_back();
-    site_.commit([this] { end_round(); });
-  });
+  read_pages(site_, std::move(heads),
+             [this, open_jobs = std::move(open_jobs)](const Result<std::vector<SpoolPage>>& pages) mutable {
+               error_ = pages || pages.error().code == Errc::not_ready ? std::nullopt : std::optional(pages.error());
+               rests_ = !pages;
+               if (!pages || site_.walks != 0) return end_round();
+               open_jobs(*pages);
+               read_to_ = site_.state().next;
+               lacks_room_ = false;
+               ticket_.give_back();
+               site_.commit([this] { end_round(); });
+             });
 }
 
 /// Merges the pages, and returns how many jobs each one gives.
@@ -138,8 +147,6 @@ void SpoolOpener::open(const Round& round, const std::vector<SpoolPage>& pages) 
     if (const SpoolRun rest = run_behind(run, pages[nth].jobs, taken[nth]); rest != run) edit.push_back(rest);
   }
   site_.board().edit_runs(encode_runs(edit));
-  read_to_ = site_.state().next;
-  lacks_room_ = false;
 }
 
 void SpoolOpener::end_round() {

@@ -18,6 +18,7 @@ constexpr std::size_t kRunsOfJoinSearch = 16384;
 constexpr Nanos kJoinsFor = std::chrono::seconds(3);
 
 RunKind kind_of_run_for(const OpenJob& job) {
+  if (job.state == JobState::blocked) return RunKind::blocked;
   return job.state != JobState::dead ? RunKind::waiting : job.unreadable ? RunKind::unreadable : RunKind::dead;
 }
 
@@ -27,7 +28,7 @@ RunKind kind_of_copy(const SpoolRun& run) { return run.kind == RunKind::redriven
 /// Adds a run if it fits the others. The plan's `most_bytes` are their sum.
 void add_run_to(MovePlan& plan, const SpoolRun& run, std::size_t move_bytes) {
   if (!plan.empty() && (plan.kind != kind_of_copy(run) || plan.most_bytes + run.bytes > move_bytes ||
-                        plan.runs.size() == kMostMovedRuns))
+                        plan.runs.size() == (run.kind == RunKind::blocked ? kMostMovedLines : kMostMovedRuns)))
     return;
   plan.kind = kind_of_copy(run);
   plan.most_bytes += run.bytes;
@@ -41,6 +42,9 @@ MovePlan SpoolMover::next_plan() {
   MovePlan plan = plan_for_retention();
   if (plan.empty()) free_below_ = Offset(0);
   if (MovePlan resting = plan_resting(); !resting.empty()) plan = std::move(resting);
+  // Jobs that delay retention go first.
+  if (MovePlan lines = plan_lines(); lines.jobs.size() > plan.jobs.size() && free_below_ == Offset(0))
+    plan = std::move(lines);
   if (MovePlan rescue = plan_rescue(); !rescue.empty()) plan = std::move(rescue);
   if (site_.context.shard->disk_full()) {
     obstacles_.disk_full = !plan.empty();
@@ -62,14 +66,22 @@ std::size_t SpoolMover::most_jobs() const {
                    site_.options().move_bytes / kLeastSpooledJobBytes + 1});
 }
 
+std::size_t SpoolMover::sharing_groups() const {
+  return groups_sharing_budget(site_.context.view, site_.context.options.node, site_.context.options.groups.size());
+}
+
 std::size_t SpoolMover::spare_runs() const {
-  const std::size_t groups =
-      groups_sharing_budget(site_.context.view, site_.context.options.node, site_.context.options.groups.size());
-  const std::size_t share = std::max<std::size_t>(site_.options().most_runs / groups, 1);
+  const std::size_t share = std::max<std::size_t>(site_.options().most_runs / sharing_groups(), 1);
   std::size_t runs = site_.state().runs.size();
   for (const auto& [attached, queue] : site_.replica().queues().all())
     if (attached != site_.state().attached) runs += queue->runs.size();
   return share - std::min(share, runs);
+}
+
+/// Many keys make many small runs. With those, a spool leaves as many runs to the others as it has itself.
+std::size_t SpoolMover::spare_small_runs() const {
+  const std::size_t spare = spare_runs();
+  return (spare - std::min(spare, site_.state().runs.size()) + 1) / 2;
 }
 
 MovePlan SpoolMover::within_limits(MovePlan plan) {
@@ -101,7 +113,10 @@ MovePlan SpoolMover::plan_return() const {
   for (const auto& [place, offset] : site_.board().index().places) {
     const OpenJob& job = *site_.board().jobs().find(offset);
     const bool waits = job.state == JobState::waiting && job.line == 0 && DueOrder(job.time_ms, offset) > soon;
-    if ((waits || job.state == JobState::dead) && !add_range(plan, offset, offset.next(), most_jobs())) break;
+    const bool is_in_the_way = job.state == JobState::blocked && due_jobs_wait_ && has_level_ &&
+                               (plan.empty() || plan.jobs.front().job.key == job.key);
+    if ((waits || is_in_the_way || job.state == JobState::dead) && !add_range(plan, offset, offset.next(), most_jobs()))
+      break;
   }
   return plan;
 }
@@ -230,12 +245,12 @@ MovePlan SpoolMover::plan_cleaning() const {
 MovePlan SpoolMover::plan_joining() {
   const RunSet& runs = site_.state().runs;
   const bool is_wanted = due_jobs_wait_ || site_.context.clock.steady() < site_.share.joins_until;
-  if (runs.size() < 2 || !is_wanted || spare_runs() > 0) return {};
-  std::map<RunKind, MovePlan> plans;
+  if (runs.size() < 2 || (!obstacles_.run_limit && (!is_wanted || spare_runs() > 0))) return {};
+  std::map<std::pair<RunKind, std::uint64_t>, MovePlan> plans;
   const SpoolRun* run = runs.from(runs.size() <= kRunsOfJoinSearch ? Offset(0) : joins_from_);
   for (std::size_t seen = 0; run != nullptr && seen < kRunsOfJoinSearch; ++seen, run = runs.from(run->last.next()))
     if (run->bytes <= site_.options().move_bytes / 2)
-      add_run_to(plans[kind_of_copy(*run)], *run, site_.options().move_bytes);
+      add_run_to(plans[{kind_of_copy(*run), run->key}], *run, site_.options().move_bytes);
   for (auto& [kind, plan] : plans)
     if (plan.runs.size() > 1) return std::move(plan);
   joins_from_ = run == nullptr ? Offset(0) : run->last;

@@ -25,6 +25,14 @@ std::size_t SpoolSite::step_bytes() const { return std::min<std::size_t>(96U << 
 
 OpenJob SpoolSite::opened(const SpooledJob& job, const SpoolRun& run) const {
   const SpooledJob now = job.within(run);
+  if (run.kind == RunKind::blocked)
+    return {.state = JobState::blocked,
+            .attempts = now.attempts,
+            .time_ms = now_ms(),
+            .place = job.place,
+            .key = run.key,
+            .line = static_cast<std::uint64_t>(now.due_ms),
+            .reason = job_reason(now.reason)};
   return {.state = is_dead(run.kind) ? JobState::dead : JobState::waiting,
           .unreadable = run.kind == RunKind::unreadable,
           .attempts = now.attempts,

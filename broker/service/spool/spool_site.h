@@ -37,7 +37,7 @@ class SpoolSite {
   std::optional<Offset> oldest_place() const;
   /// The most bytes of changes that may go into one command.
   std::size_t step_bytes() const;
-  /// Returns the open form of a job in a run. It waits, or it is dead.
+  /// Returns the open form of a job in a run. It is waiting, blocked or dead.
   OpenJob opened(const SpooledJob& job, const SpoolRun& run) const;
   /// Returns an uncompressed batch with only this record, at its offset.
   SharedBytes batch_of(const RecordView& record, LeaderEpoch epoch) const;

@@ -40,7 +40,8 @@ class SpoolMachine : public WorkMachine {
       std::vector<TestJob> some;
       for (; offset < last && some.size() * value_bytes < 10'000; ++offset) {
         due_times[offset] = now + delay_of(offset);
-        some.push_back({fmt::format("{:<{}}", offset, value_bytes), "key", std::to_string(due_times[offset].count())});
+        some.push_back(
+            {fmt::format("{:<{}}", offset, value_bytes), key_of(offset), std::to_string(due_times[offset].count())});
       }
       publish(some);
     }
@@ -104,6 +105,7 @@ class SpoolMachine : public WorkMachine {
   std::string purge(const JobChoice& choice) { return change(purge_jobs, choice); }
 
   std::size_t value_bytes = 100;
+  std::function<std::string(std::int64_t)> key_of = [](std::int64_t) { return "key"; };
   Millis settles_in{500};
   std::map<std::int64_t, WallTime> due_times;
   std::vector<Millis> late;

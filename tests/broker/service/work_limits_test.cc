@@ -7,9 +7,10 @@ namespace {
 using namespace std::chrono_literals;
 
 struct WorkLimits : ::testing::Test, WorkMachine {
-  /// All jobs have one key. The worker takes the first one.
+  /// All jobs have one key. The worker takes the first one. At level 2, blocked jobs stay in memory.
   TestWorker& block(int thousands) {
     begin({.lease = 1h, .per_key = 1}, 3);
+    set_level(2);
     TestWorker& one = worker();
     const std::vector<std::byte> thousand = batch_of(std::vector<TestJob>(1000, {.key = "a"}));
     for (int nth = 0; nth < thousands; ++nth) append(thousand);

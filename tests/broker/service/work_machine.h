@@ -95,6 +95,11 @@ class WorkMachine : public ShardMachine {
     EXPECT_TRUE(answer_to<Result<std::uint64_t>>(
         [&](auto done) { shard().replica(group_of(nth))->submit(std::move(what), done); }));
   }
+  /// Makes the node a member of a cluster with this level, until its next start.
+  void set_level(std::uint32_t level) {
+    for (const auto& thread : threads_)
+      CHECK(thread->context.view.apply_row(std::string(kLevelKey), encode_number_row(level), 2));
+  }
   void alter(const QueueRules& rules) { submit(AlterQueueCommand{partition(), kQueue, rules}); }
 
   // ---- Records ----

@@ -136,7 +136,7 @@ class ManyWorkers(QueueBounds):
 
 
 class ManyOpenJobs(QueueBounds):
-    """Jobs with keys never leave the memory, and each one is a range of its own."""
+    """The first jobs of a key never leave the memory, and each one is a range of its own."""
     budget_mib = 64
     jobs_mib = scaled(128, 2)
     settings = {} if FULL else {"queues.memory_bytes": f"{jobs_mib}MiB"}

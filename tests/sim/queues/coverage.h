@@ -14,9 +14,10 @@ inline void expect_all_kinds(Coverage& coverage) {
   for (const char* const event : {"dead jobs", "redriven jobs", "purged jobs", "lost jobs", "blocked jobs", "renewals",
                                   "lost leases", "leases without an outcome", "look-ups", "peeked jobs"})
     coverage.expect(event, 100);
-  for (const char* const event : {"expired jobs", "compacted jobs", "aborted records skipped", "cuts by retention",
-                                  "outcomes at a new leader", "jobs of members at a new leader", "workers that closed",
-                                  "pauses", "added partitions", "deleted queues", "wrong clocks"})
+  for (const char* const event :
+       {"expired jobs", "compacted jobs", "aborted records skipped", "cuts by retention", "outcomes at a new leader",
+        "jobs of members at a new leader", "workers that closed", "pauses", "added partitions", "deleted queues",
+        "wrong clocks", "blocked jobs taken from runs"})
     coverage.expect(event, 5);
   for (const WeakMoment& moment : kWeakMoments) coverage.expect(moment.stop, 1);
 }

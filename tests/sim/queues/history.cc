@@ -120,6 +120,8 @@ void History::change(Job& job, const PlacedJob& next) {
   const Offset offset = was.offset;
   if (next.place != was.place && next.place == PlacedJob::Place::run) around_.count("jobs moved to runs");
   if (next.place != was.place && was.place == PlacedJob::Place::run) around_.count("jobs taken from runs");
+  if (next.place != was.place && was.place == PlacedJob::Place::run && was.state == JobState::blocked)
+    around_.count("blocked jobs taken from runs");
   if (next.place == PlacedJob::Place::run && was.place != next.place && was.place != PlacedJob::Place::open)
     ++returned_jobs_;
   job.is.place = next.place;

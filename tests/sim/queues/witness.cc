@@ -181,7 +181,10 @@ AppliedQueue Witness::facts_of(const Replica& replica, const QueueState& state) 
       const Copy copy = copy_at(replica, state, place);
       if (copy.job < at->lowest || copy.job > at->highest)
         scene_.violate(fmt::format("vanished job: no look-up finds job {} of {}", copy.job.value, state.name));
-      facts.jobs.push_back({copy.job, is_dead(at->kind) ? JobState::dead : JobState::waiting,
+      facts.jobs.push_back({copy.job,
+                            is_dead(at->kind)              ? JobState::dead
+                            : at->kind == RunKind::blocked ? JobState::blocked
+                                                           : JobState::waiting,
                             at->kind == RunKind::redriven ? 0 : copy.attempts, run});
     }
   return facts;

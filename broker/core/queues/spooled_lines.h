@@ -1,0 +1,34 @@
+// The leader's index of the blocked runs, which are the parts of the keys' lines that lie in the spool. Pure.
+//
+// The runs of a key and its open jobs may overlap, because only their numbers order a line. Owner: JobBoard.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+
+#include "broker/core/queues/run_set.h"
+
+namespace sluice::broker {
+
+struct SpooledLines {
+  struct Part {
+    std::uint64_t key = 0;
+    std::uint64_t line = 0;  ///< no job of the run has a lower number
+    Offset run = {};
+    friend auto operator<=>(const Part&, const Part&) = default;
+  };
+  static Part part_of(const SpoolRun& run) { return {run.key, static_cast<std::uint64_t>(run.next_due_ms), run.last}; }
+
+  std::optional<Part> first(std::uint64_t key) const { return after({key, 0, Offset(-1)}); }
+  /// The next run of the same key.
+  std::optional<Part> after(const Part& part) const {
+    const auto next = parts.upper_bound(part);
+    return next != parts.end() && next->key == part.key ? std::optional(*next) : std::nullopt;
+  }
+
+  std::set<Part> parts;
+  std::set<std::uint64_t> due_keys;  ///< their next jobs may run, but are in runs
+};
+
+}  // namespace sluice::broker

@@ -1,0 +1,100 @@
+// Blocked jobs leave the memory, so that a key delays only itself.
+#include "tests/broker/service/spool_machine.h"
+
+namespace sluice::broker {
+namespace {
+using namespace std::chrono_literals;
+
+struct SpooledKeys : testing::Test, SpoolMachine {
+  /// The first job of each key waits for an hour, and blocks the others. Later jobs have keys of their own.
+  void block(std::int64_t count, std::int64_t keys = 1) {
+    options.queues.most_open_jobs = 60;
+    key_of = [=](std::int64_t job) { return std::to_string(job < count ? job % keys : job); };
+    begin({.backoff = {1h}, .per_key = 1});
+    publish_delayed(count, 0s);
+    ASSERT_EQ(work_for(3s, JobOutcome::retry), offsets(0, keys));
+  }
+  void expect_in_order(Offsets taken, std::int64_t count, std::int64_t keys) {
+    Offsets expected = offsets(0, count);
+    for (Offsets* const list : {&taken, &expected})
+      std::ranges::stable_sort(*list, {}, [keys](std::int64_t job) { return job % keys; });
+    EXPECT_EQ(taken, expected);
+  }
+};
+
+TEST_F(SpooledKeys, OtherKeysPassALongLine) {
+  block(1000);
+  publish_delayed(10, 0s);
+  EXPECT_EQ(work_for(1s), offsets(1000, 1010));
+  EXPECT_EQ(jobs(), "1 waiting, 999 blocked");
+  EXPECT_EQ(figures().blocked_by_it(), 999U);
+  EXPECT_LE(figures().open_jobs(), 60U);
+}
+
+TEST_F(SpooledKeys, LinesKeepTheirOrderThroughRestarts) {
+  block(700, 7);
+  checkpoint();
+  restart();
+  key_of = [](std::int64_t job) { return std::to_string(job % 7); };
+  publish_delayed(70, 0s);
+  restart();
+  skip(2h);
+  expect_in_order(work_for(10s), 770, 7);
+  EXPECT_EQ(figures().spool_bytes(), 0U);
+}
+
+/// `sluice work --until-empty` and scalers would stop otherwise.
+TEST_F(SpooledKeys, AJobThatMayRunCountsAsReadyInItsRun) {
+  block(200);
+  alter({.paused = true});
+  for (std::int64_t job = 0; job < 100; ++job) {
+    ASSERT_EQ(purge({all, Offset(job)}), "1");
+    ASSERT_EQ(jobs(), fmt::format("1 ready, {} blocked", 198 - job));
+  }
+}
+
+TEST_F(SpooledKeys, OperatorsFindThemAsBlocked) {
+  block(200);
+  ASSERT_EQ(applied().jobs.find(Offset(30)), nullptr);
+  EXPECT_EQ(look_up(30).state, JobState::blocked);
+  EXPECT_EQ(peek({JobState::blocked, {}, 1000})->jobs.size(), 199U);
+  EXPECT_EQ(peek({JobState::ready})->jobs.size(), 0U);
+  EXPECT_EQ(purge({all, Offset(30)}), "1");
+  EXPECT_EQ(redrive({waiting}), "1");
+  EXPECT_EQ(purge({alive}), "199");
+  EXPECT_EQ(jobs(), "");
+}
+
+TEST_F(SpooledKeys, TheyLeaveRunsToOthersAndDrainAtThatLimit) {
+  options.queues.spool.most_runs = 10;
+  block(600, 3);
+  EXPECT_EQ(figures().runs(), 5U);
+  EXPECT_TRUE(figures().at_run_limit() && figures().at_open_limit());
+  skip(2h);
+  expect_in_order(work_for(20s), 600, 3);
+}
+
+TEST_F(SpooledKeys, TheyWaitForTheLevel) {
+  options.queues.most_open_jobs = 60;
+  begin({.backoff = {1h}, .per_key = 1});
+  set_level(2);
+  publish_delayed(200, 0s);
+  work_for(3s, JobOutcome::retry);
+  EXPECT_FALSE(applied().spool);
+  set_level(3);
+  run(3s);
+  EXPECT_EQ(jobs(), "1 waiting, 199 blocked");
+}
+
+TEST_F(SpooledKeys, ASingleNodeMarksItsDirectoryFirst) {
+  int marks = 0;
+  options.before_storing = [&](StoredKind kind, UniqueFunction<void(Result<void>)> done) {
+    marks += kind == StoredKind::spools && applied().runs.empty() ? 1 : 0;
+    done({});
+  };
+  block(200);
+  EXPECT_EQ(marks, 1);
+}
+
+}  // namespace
+}  // namespace sluice::broker
