@@ -35,6 +35,15 @@ void add_run_to(MovePlan& plan, const SpoolRun& run, std::size_t move_bytes) {
   plan.runs.push_back(run);
 }
 
+/// Only these runs count against `retention.bytes`. The topic still has the records of the others, so it limits them already.
+/// They may be much larger than the topic, because a spool is not compressed.
+std::uint64_t bytes_of_runs_below(const RunSet& runs, Offset start) {
+  std::uint64_t bytes = 0;
+  for (const SpoolRun* run = runs.from(Offset(0)); run != nullptr; run = runs.from(run->last.next()))
+    if (run->lowest < start) bytes += run->bytes;
+  return bytes;
+}
+
 }  // namespace
 
 MovePlan SpoolMover::next_plan() {
@@ -93,8 +102,9 @@ MovePlan SpoolMover::within_limits(MovePlan plan) {
     return {};
   }
   const std::int64_t limit = site_.partition().settings().retention_bytes;
-  const std::uint64_t used = site_.state().runs.bytes();
-  if (limit < 0) return plan;
+  const RunSet& runs = site_.state().runs;
+  if (limit < 0 || std::cmp_less_equal(runs.bytes() + plan.most_bytes, limit)) return plan;
+  const std::uint64_t used = bytes_of_runs_below(runs, site_.partition().start_offset());
   if (std::cmp_less(used, limit)) {
     plan.most_bytes = std::min<std::size_t>(plan.most_bytes, static_cast<std::uint64_t>(limit) - used);
     return plan;

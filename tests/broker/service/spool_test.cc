@@ -241,16 +241,27 @@ TEST_F(QueueSpool, AFullDiskRefusesMovesButNoPurge) {
 
 TEST_F(QueueSpool, AFullSpoolDrainsAlthoughTheOpenJobsAreFullToo) {
   constexpr std::size_t kLimit = 5U << 20;
-  options.queues.spool = {};
+  options.queues.spool = {.move_at_jobs = 1};
   options.queues.most_open_jobs = 100;
   value_bytes = 20'000;
   begin_with_retention({}, -1ms, kLimit);
-  publish_delayed(400, [](std::int64_t job) { return job < 200 ? 10s : 3600s; });
+  publish_delayed(300, [](std::int64_t job) { return job < 200 ? 10s : 3600s; });
+  const std::uint64_t moved = applied().runs.bytes();
+  submit(AdvanceStartCommand{partition(), Offset(300)});
+  publish_delayed(140, 1h);
   EXPECT_TRUE(figures().at_spool_limit() && figures().at_open_limit());
-  EXPECT_NEAR(double(applied().runs.bytes()), kLimit, 30'000);
+  EXPECT_EQ(applied().runs.bytes(), moved);
   EXPECT_EQ(sorted(work_for(15s)), offsets(0, 200));
-  EXPECT_EQ(jobs(), "200 waiting");
+  EXPECT_EQ(jobs(), "240 waiting");
   EXPECT_FALSE(figures().at_spool_limit());
+}
+
+TEST_F(QueueSpool, DelayedJobsThatFitTheirTopicStopNoReadyOne) {
+  options.queues.most_open_jobs = 100;
+  begin_with_retention({}, -1ms, 20'000);
+  append(batch_of(std::vector<TestJob>(1000, {std::string(100, 'x'), {}, in(24h)}), {.codec = Codec::zstd}));
+  publish_delayed(1, 0s);
+  EXPECT_EQ(work_for(2s), offsets(1000, 1001));
 }
 
 TEST_F(QueueSpool, SmallRunsAreJoinedAndThenJobsStayOpen) {

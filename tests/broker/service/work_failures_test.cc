@@ -287,7 +287,7 @@ TEST_F(WorkFailures, RetentionByBytesWaitsOnlyOneCheckForAFullSpool) {
   push_out_resting_jobs(21'000);
   EXPECT_EQ(start_after(70s), 1);
   EXPECT_EQ(start_after(60s), 7);
-  EXPECT_EQ(jobs(), "1 dead, 2 lost");
+  EXPECT_EQ(jobs(), "1 waiting, 1 dead, 1 lost");
 }
 
 TEST_F(WorkFailures, AJobThatComesBackDoesNotHideTheAgeOfTheOthers) {
