@@ -70,4 +70,16 @@ void open_batch(ServiceContext& context, SharedBytes batch, Offset from,
   });
 }
 
+std::optional<SplitBatch::Piece> cut_jobs(const SharedBytes& stored, const SplitBatch& records,
+                                          const OffsetRange& range, std::int64_t most) {
+  auto piece = records.cut(range, most);
+  if (!piece) return piece;
+  if (const BatchHeader header = *parse_batch_header(stored); header.log_append_time()) {
+    std::vector<std::byte> stamped(piece->batch.span().begin(), piece->batch.span().end());
+    stamp_append_time(stamped, header.max_timestamp_ms);
+    piece->batch = SharedBytes::take(std::move(stamped));
+  }
+  return piece;
+}
+
 }  // namespace sluice::broker

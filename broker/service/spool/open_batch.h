@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 
 #include "broker/service/service_context.h"
 #include "broker/service/subscriptions/split_batch.h"
@@ -21,5 +22,9 @@ using OpenedBatch = std::shared_ptr<const SplitBatch>;
 /// batch is unreadable from `from` on. Its text is the reason of the dead job.
 void open_batch(ServiceContext& context, SharedBytes batch, Offset from,
                 UniqueFunction<void(Result<OpenedBatch>)> done);
+
+/// As SplitBatch::cut(), but the piece also has the append time of the `stored` batch.
+std::optional<SplitBatch::Piece> cut_jobs(const SharedBytes& stored, const SplitBatch& records,
+                                          const OffsetRange& range, std::int64_t most);
 
 }  // namespace sluice::broker

@@ -20,14 +20,9 @@ bool is_whole_batch(const SharedBytes& stored, const OffsetRange& range) {
 
 void add_job_pieces(const SharedBytes& stored, const SplitBatch& records, OffsetRange range,
                     std::vector<SharedBytes>& into) {
-  const BatchHeader header = *parse_batch_header(stored);
-  while (auto piece = records.cut(range, INT32_MAX)) {
+  while (auto piece = cut_jobs(stored, records, range, INT32_MAX)) {
     range.from = piece->range.to;
     into.push_back(std::move(piece->batch));
-    if (!header.log_append_time()) continue;
-    std::vector<std::byte> stamped(into.back().span().begin(), into.back().span().end());
-    stamp_append_time(stamped, header.max_timestamp_ms);
-    into.back() = SharedBytes::take(std::move(stamped));
   }
 }
 

@@ -1,6 +1,7 @@
 #include "broker/service/work/job_records.h"
 
 #include <algorithm>
+#include <set>
 
 #include "broker/group/replica.h"
 #include "broker/service/records/batch_filters.h"
@@ -35,6 +36,20 @@ void copy_job_batches(std::vector<JobBatch>& batches, std::size_t bytes) {
   }
 }
 
+/// Returns an opened batch with the first records from `from` on; nullopt: none fits.
+std::optional<JobBatch> piece_of(const JobBatch& batch, Offset from, std::size_t most_bytes) {
+  const SplitBatch* const records = batch.part.records.get();
+  if (records == nullptr || records->records().size() < 2) return std::nullopt;
+  const std::size_t count = most_bytes / (records->memory_bytes() / records->records().size());
+  auto piece = cut_jobs(batch.stored, *records, {from, batch.part.range.to}, static_cast<std::int64_t>(count));
+  auto opened = piece ? SplitBatch::open(piece->batch) : std::nullopt;
+  if (!opened) return std::nullopt;
+  return JobBatch{piece->batch,
+                  piece->range,
+                  batch.has_jobs,
+                  {piece->range, std::make_shared<const SplitBatch>(std::move(*opened))}};
+}
+
 }  // namespace
 
 // ---- The shard's memory and loads ----
@@ -51,14 +66,25 @@ void JobCache::touch(Place window) {
 }
 
 void JobCache::resize(Place window, std::size_t bytes) {
+  const std::size_t limit = context_.options.queues.cache_bytes;
+  const bool grows_much = bytes >= window->bytes + kLittleJobReadBytes;
   bytes_ += bytes - std::exchange(window->bytes, bytes);
-  for (auto next = windows_.begin(); next != windows_.end() && bytes_ > context_.options.queues.cache_bytes;)
+  // Partitions take turns, so each would drop the batch that the next one needs. Large windows first shrink to a fair share.
+  if (grows_much && bytes_ > limit) {
+    const std::size_t share = limit / (2 * std::max<std::size_t>(holders_, 1));
+    for (auto next = windows_.begin(); next != windows_.end() && bytes_ > limit - limit / 8;)
+      if (const auto other = next++;
+          other != window && !other->opening && !other->spooled && other->bytes > share + share / 2)
+        other->owner->shrink(other, share);
+  }
+  for (auto next = windows_.begin(); next != windows_.end() && bytes_ > limit;)
     if (const auto oldest = next++; oldest != window && !oldest->opening) drop(oldest);
 }
 
 void JobCache::drop(Place window) {
   bytes_ -= window->bytes;
   window->owner->windows_[window->spooled ? 1 : 0].erase(window->batches.back().range.to);
+  if (!window->spooled && window->owner->windows_[0].empty()) --holders_;
   windows_.erase(window);
 }
 
@@ -124,6 +150,7 @@ const JobBatch* JobRecords::find(Offset offset, Load load) {
   }
   if (!window) return nullptr;
   cache_.touch(*window);
+  (*window)->asked = offset;
   JobBatch& batch =
       *std::ranges::upper_bound((*window)->batches, offset, {}, [](const JobBatch& one) { return one.range.to; });
   if (has_offset(batch.other.range, offset) && !has_offset(batch.part.range, offset))
@@ -228,9 +255,27 @@ void JobRecords::load_spooled(Spool& spool, std::vector<Offset> places) {
 void JobRecords::add_window(bool spooled, std::vector<JobBatch> batches, std::size_t bytes) {
   bytes += 2 * sizeof(JobCache::Window) + batches.capacity() * sizeof(JobBatch);
   const auto window = cache_.windows_.insert(cache_.windows_.end(), {this, spooled, std::move(batches)});
+  if (!spooled && windows_[0].empty()) ++cache_.holders_;
   windows_[spooled ? 1 : 0][window->batches.back().range.to] = window;
   cache_.touch(window);
   cache_.resize(window, bytes);
+}
+
+/// Keeps only a copy of the records that the workers need next, or drops the window if they are not unpacked.
+void JobRecords::shrink(JobCache::Place window, std::size_t most_bytes) {
+  const std::set<Offset>& fresh = leader_.board().index().fresh;
+  const auto ready = fresh.lower_bound(window->batches.front().range.from);
+  const Offset from = ready == fresh.end() ? window->asked : std::min(*ready, window->asked);
+  const auto batch =
+      std::ranges::find_if(window->batches, [from](const JobBatch& one) { return has_offset(one.part.range, from); });
+  std::optional<JobBatch> piece = batch == window->batches.end() ? std::nullopt : piece_of(*batch, from, most_bytes);
+  if (!piece) return cache_.drop(window);
+  windows_[0].erase(window->batches.back().range.to);
+  windows_[0][piece->range.to] = window;
+  const std::size_t bytes =
+      2 * sizeof(JobCache::Window) + sizeof(JobBatch) + piece->stored.size() + opened_bytes(*piece, piece->part);
+  cache_.bytes_ += bytes - std::exchange(window->bytes, bytes);
+  window->batches = std::vector{std::move(*piece)};
 }
 
 void JobRecords::open(JobCache::Place window, JobBatch& batch, Offset offset) {

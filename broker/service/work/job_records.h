@@ -48,12 +48,13 @@ class JobCache {
     std::vector<JobBatch> batches = {};
     std::size_t bytes = 0;
     SteadyTime used{0};
+    Offset asked = {};     ///< by the last find()
     bool opening = false;  ///< it must stay
   };
   using Place = std::list<Window>::iterator;
 
   void touch(Place window);
-  /// Drops other windows if the memory does not suffice.
+  /// Shrinks or drops other windows if the memory does not suffice.
   void resize(Place window, std::size_t bytes);
   void drop(Place window);
   void sweep();
@@ -62,6 +63,7 @@ class JobCache {
   ServiceContext& context_;
   std::list<Window> windows_;  ///< the least recently used one is first
   std::size_t bytes_ = 0, readers_ = 0, loads_ = 0;
+  std::size_t holders_ = 0;                        ///< readers that have windows of their topics
   std::deque<std::weak_ptr<JobRecords>> waiting_;  ///< for a free load
   Clock::TimerId sweep_timer_ = 0, load_timer_ = 0;
 };
@@ -100,6 +102,7 @@ class JobRecords : public std::enable_shared_from_this<JobRecords> {
   void read(Offset offset, Load how_much);
   void add_read(Offset offset, Offset until, const ReadResult& read);
   void add_window(bool spooled, std::vector<JobBatch> batches, std::size_t bytes);
+  void shrink(JobCache::Place window, std::size_t most_bytes);
   void open(JobCache::Place window, JobBatch& batch, Offset offset);
 
   JobCache& cache_;

@@ -207,6 +207,20 @@ TEST_F(WorkLimits, ThePartitionsOfWorkersCountAsSubscribed) {
   EXPECT_EQ(worker().end, std::nullopt);
 }
 
+TEST_F(WorkLimits, PartitionsThatTakeTurnsDoNotReadABatchForEachJob) {
+  options.queues.cache_bytes = 1U << 20;
+  tail_bytes = 0;
+  begin({.lease = 1h}, 20);
+  const auto large = batch_of(std::vector<TestJob>(1000, {std::string(100, 'x')}), {.codec = Codec::zstd});
+  for (int nth = 0; nth < 20; ++nth) append(large, nth);
+  run(30s);
+  TestWorker& one = worker();
+  for (int job = 0; job < 60; ++job) ASSERT_NE(take(one, {1}), "");
+  const std::uint64_t before = store.counters().reads;
+  for (int job = 0; job < 200; ++job) ASSERT_NE(take(one, {1}), "");
+  EXPECT_EQ(store.counters().reads, before);
+}
+
 TEST_F(WorkLimits, ManyPartitionsOnTheDiskGetByWithoutACache) {
   options.queues.cache_bytes = 0;
   begin({.paused = true}, 80);
