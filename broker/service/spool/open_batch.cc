@@ -13,15 +13,22 @@ constexpr std::size_t kLargePartBytes = 4U << 20;
 constexpr std::size_t kMostJobHeaders = SplitBatch::kMostBytes / sizeof(RecordHeader);
 
 /// Returns the first records from `from` on as an uncompressed batch. The first part also checks the rest.
-Result<SharedBytes> part_of_large_batch(const SharedBytes& batch, const BatchHeader& header, Offset from) {
-  RecordStream stream(batch, header);
+Result<SharedBytes> part_of_large_batch(const SharedBytes& batch, const BatchHeader& header, Offset from,
+                                        LoneValue lone) {
+  const bool has_values = lone == LoneValue::kept || header.last_offset_delta != 0;
+  std::optional<RecordStream> stream(std::in_place, batch, header);
   BatchBuilder part({});
   Offset end = std::min(header.next_offset(), from.plus(kMostFillerOffsets / 2));
   for (RecordView record;;) {
-    const auto more = stream.next(record);
+    // The next record may be large, too.
+    if (from > header.base_offset && part.uncompressed_bytes() >= kLargePartBytes) {
+      end = from.plus(part.offsets());
+      break;
+    }
+    const auto more = stream->next(record);
     if (!more) return fail(more.error());
     if (!*more) break;
-    if (stream.unpacked_bytes() > kMostJobBatchBytes)
+    if (stream->unpacked_bytes() > kMostJobBatchBytes)
       return fail(Errc::too_large, fmt::format("it unpacks to more than {} MiB", kMostJobBatchBytes >> 20));
     if (record.offset < from) continue;
     if (part.uncompressed_bytes() + static_cast<std::size_t>(part.count()) * sizeof(RecordView) >= kLargePartBytes)
@@ -33,8 +40,9 @@ Result<SharedBytes> part_of_large_batch(const SharedBytes& batch, const BatchHea
     if (!headers) return fail(headers.error());
     if (record.offset >= end) continue;
     part.skip(record.offset.value - from.value - part.offsets());
-    part.add(record.timestamp_ms, record.key, record.value, *headers);
+    part.add(record.timestamp_ms, record.key, has_values ? record.value : std::nullopt, *headers);
   }
+  stream.reset();  // build() makes another copy
   if (part.count() == 0) return SharedBytes::copy_of(encode_filler(from, end, header.leader_epoch));
   part.skip(end.value - from.value - part.offsets());
   std::vector<std::byte> bytes = part.build();
@@ -42,10 +50,10 @@ Result<SharedBytes> part_of_large_batch(const SharedBytes& batch, const BatchHea
   return SharedBytes::take(std::move(bytes));
 }
 
-Result<OpenedBatch> open_large_batch(const SharedBytes& batch, Offset from) {
+Result<OpenedBatch> open_large_batch(const SharedBytes& batch, Offset from, LoneValue lone) {
   const auto header = parse_batch_header(batch);
   if (!header) return fail("the batch can't be read", header.error());
-  auto part = part_of_large_batch(batch, *header, std::max(from, header->base_offset));
+  auto part = part_of_large_batch(batch, *header, std::max(from, header->base_offset), lone);
   if (!part)
     return fail(fmt::format("the batch with the offsets {} to {} can't be read", header->base_offset.value,
                             header->last_offset().value),
@@ -57,14 +65,14 @@ Result<OpenedBatch> open_large_batch(const SharedBytes& batch, Offset from) {
 
 }  // namespace
 
-void open_batch(ServiceContext& context, SharedBytes batch, Offset from,
-                UniqueFunction<void(Result<OpenedBatch>)> done) {
+void open_batch(ServiceContext& context, SharedBytes batch, Offset from, UniqueFunction<void(Result<OpenedBatch>)> done,
+                LoneValue lone) {
   if (auto split = SplitBatch::open(batch)) return done(std::make_shared<const SplitBatch>(std::move(*split)));
   // The thread of long requests follows the shards. The simulators have none.
   const ShardId helper = context.peers.size() > context.shard_count ? ShardId(context.shard_count) : context.id;
-  context.post(helper, [batch = std::move(batch), from, origin = context.id,
+  context.post(helper, [batch = std::move(batch), from, lone, origin = context.id,
                         done = std::move(done)](ServiceContext& there) mutable {
-    there.post(origin, [opened = open_large_batch(batch, from), done = std::move(done)](ServiceContext&) mutable {
+    there.post(origin, [opened = open_large_batch(batch, from, lone), done = std::move(done)](ServiceContext&) mutable {
       done(std::move(opened));
     });
   });

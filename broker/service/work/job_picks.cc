@@ -37,7 +37,12 @@ std::optional<std::uint64_t> careful_response(std::uint32_t used, std::uint32_t 
 
 OffsetRange JobPicks::add(const JobBatch& batch, OffsetRange wanted, std::uint32_t attempt) {
   wanted.to = std::min(wanted.to, batch.part.range.to);
-  if (batch.stored.size() <= budget_.left.most_bytes && is_whole_batch(batch.stored, wanted)) {
+  const bool fits = batch.stored.size() <= budget_.left.most_bytes;
+  if ((fits || size_of(wanted) == 1) && is_whole_batch(batch.stored, wanted)) {
+    if (!fits && budget_.has_jobs) {
+      budget_.close();
+      return {wanted.from, wanted.from};
+    }
     keep({wanted, attempt, batch.stored}, batch.stored.size());
     return wanted;
   }

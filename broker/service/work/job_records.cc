@@ -280,7 +280,11 @@ void JobRecords::shrink(JobCache::Place window, std::size_t most_bytes) {
 
 void JobRecords::open(JobCache::Place window, JobBatch& batch, Offset offset) {
   window->opening = true;
-  load([&](auto done) { open_batch(cache_.context_, batch.stored, offset, std::move(done)); },
+  if (const std::size_t bytes = opened_bytes(batch, batch.part); bytes > cache_.context_.options.queues.cache_bytes) {
+    batch.part = {};
+    cache_.resize(window, window->bytes - bytes);
+  }
+  load([&](auto done) { open_batch(cache_.context_, batch.stored, offset, std::move(done), LoneValue::dropped); },
        [this, window, &batch, offset](Result<OpenedBatch> opened) {
          window->opening = false;
          JobBatch::Part part{{starting_ ? batch.range.from : offset, batch.range.to}};

@@ -1,8 +1,9 @@
 """As many queues, partitions of queues, workers and open jobs as the limits allow. One more is refused, and the others work."""
 import contextlib
+import gzip
 
 from bounds import FULL, MIB, BoundsTest, MemoryWatch, scaled
-from broker import wait_until
+from broker import BrokerTest, wait_until
 from kafka_shapes import KafkaClient, frame_of
 from native_client import NativeClient, NativeError
 from wire import record, record_batch
@@ -189,3 +190,22 @@ class ManyOpenJobs(QueueBounds):
 
     def test_retries_with_long_reasons(self):
         self.fill(1, b"x" * 256)
+
+
+class LargeJobs(BrokerTest):
+    def test_jobs_that_unpack_to_30_mb(self):
+        jobs, partitions = scaled(16, 8), range(4)
+        node = self.broker(settings={"memory.budget_bytes": "64MiB"})
+        client = self.enterContext(NativeClient(node.native_port, timeout_s=120))
+        topic_id = client.ask("CREATE_TOPIC", name="jobs", partitions=len(partitions))[0].topic.topic_id
+        batch = record_batch([], codec=1, records=gzip.compress(record(bytes(30_000_000), 0)), count=1)
+        for nth in range(jobs):
+            client.publish("jobs", batch, nth % len(partitions))
+        queue_id = client.ask("ENLIST", queue="q", topics=["jobs"], create=True)[0].queue_id
+        client.ask("WORK", queue="q", queue_id=queue_id, worker=1, generation=1, topics=[{"topic_id": topic_id, "partitions": partitions}])
+        session = client.last_id
+        for _ in range(jobs):
+            payload = wait_until(lambda: client.ask("TAKE", session=session, most_jobs=1)[1], "a job comes")
+            self.assertEqual(payload[16:], batch[16:])
+        print(f"bounds  test_jobs_that_unpack_to_30_mb: {jobs} jobs; peak {node.peak_rss_bytes() / MIB:.0f} MiB", flush=True)
+        self.assertLessEqual(node.peak_rss_bytes(), 160 * MIB)
