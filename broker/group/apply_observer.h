@@ -7,6 +7,7 @@
 #include <string>
 
 #include "broker/core/cluster/cluster_view.h"
+#include "broker/core/queues/queue_types.h"
 #include "protocol/base/ids.h"
 
 namespace sluice::broker {
@@ -18,8 +19,10 @@ class ApplyObserver {
   virtual ~ApplyObserver() = default;
   /// The high watermark of a partition moved (or its start did, or it is gone: `gone`).
   virtual void partition_changed(const PartitionId& partition, bool gone) = 0;
-  /// The queues of a partition that is led here were attached, altered or detached, or they delay retention. nullopt: this
-  /// node begins or ceases to lead all queues of the group.
+  /// A queue was attached, altered or detached in a partition that is led here.
+  virtual void queue_changed(RaftGroupId, const PartitionId&, QueueId) {}
+  /// The queues of a partition that is led here delay retention. nullopt: this node begins or ceases to lead all queues of
+  /// the group.
   virtual void queues_changed(RaftGroupId, const std::optional<PartitionId>&) {}
   /// A row of a table was written; nullopt: deleted.
   virtual void table_row_changed(const std::string& table, const std::string& key,

@@ -48,7 +48,7 @@ Result<std::uint64_t> QueueMachine::attach(const AttachQueueCommand& command) {
                                                                         command.name, command.rules, next}));
   if (!is_new) return fail(Errc::malformed, "an entry attaches two queues");
   by_partition_[{command.partition, command.queue}] = added->second.get();
-  tell(command.partition);
+  tell(command.partition, command.queue);
   return 0;
 }
 
@@ -59,7 +59,7 @@ void QueueMachine::alter(const AlterQueueCommand& command) {
   const std::uint32_t per_key = rules.per_key;
   rules = command.rules;
   rules.per_key = per_key;
-  tell(command.partition);
+  tell(command.partition, command.queue);
 }
 
 void QueueMachine::detach(const PartitionId& partition, QueueId queue) {
@@ -68,7 +68,7 @@ void QueueMachine::detach(const PartitionId& partition, QueueId queue) {
   const auto state = queues_.extract(found.mapped()->attached);
   state.mapped()->detached = true;
   if (const auto& spool = state.mapped()->spool) partitions_.apply(DeletePartitionCommand{*spool}, group_.time_ms);
-  tell(partition);
+  tell(partition, queue);
 }
 
 QueueState* QueueMachine::attached_at(LogIndex index) {
@@ -113,8 +113,8 @@ Offset QueueMachine::first_job_for_spool(const PartitionId& partition, OffsetRan
 
 // ---- Leadership ----
 
-void QueueMachine::tell(const PartitionId& partition) const {
-  if (group_.ready()) group_.context.observer.queues_changed(group_.id, partition);
+void QueueMachine::tell(const PartitionId& partition, QueueId queue) const {
+  if (group_.ready()) group_.context.observer.queue_changed(group_.id, partition, queue);
 }
 
 const std::shared_ptr<QueueLog>& QueueMachine::log() {

@@ -56,7 +56,7 @@ class QueueMachine final : public StateMachine, private ChangedQueues {
   Result<std::uint64_t> attach(const AttachQueueCommand& command);
   void alter(const AlterQueueCommand& command);
   void detach(const PartitionId& partition, QueueId queue);
-  void tell(const PartitionId& partition) const;
+  void tell(const PartitionId& partition, QueueId queue) const;
 
   GroupShared& group_;
   Appends& appends_;

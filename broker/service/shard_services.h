@@ -120,6 +120,9 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
 
   // ApplyObserver
   void partition_changed(const PartitionId& partition, bool gone) override;
+  void queue_changed(RaftGroupId group, const PartitionId& partition, QueueId queue) override {
+    work_.queue_changed(group, partition, queue);
+  }
   void queues_changed(RaftGroupId group, const std::optional<PartitionId>& partition) override {
     work_.queues_changed(group, partition);
   }

@@ -31,28 +31,36 @@ void QueueLeaders::partition_changed(const PartitionId& partition) {
     at->second->wake();
 }
 
+void QueueLeaders::queue_changed(RaftGroupId group, const PartitionId& partition, QueueId queue) {
+  changed_.emplace(group, partition, queue);
+  step_soon();
+}
+
 void QueueLeaders::queues_changed(RaftGroupId group, const std::optional<PartitionId>& partition) {
-  changed_.emplace(group, partition);
+  changed_.emplace(group, partition, std::nullopt);
   step_soon();
 }
 
 void QueueLeaders::follow_changes() {
   while (!changed_.empty()) {
-    const auto [group, partition] = changed_.extract(changed_.begin()).value();
-    remove_ended(partition);
+    const auto [group, partition, only] = changed_.extract(changed_.begin()).value();
+    remove_ended(partition, only);
     Replica* const replica = context_.shard->replica(group);
     if (replica == nullptr || !replica->ready()) continue;
     const QueueMachine& queues = replica->queues();
-    if (partition)
-      for (const QueueState* const queue : queues.in(*partition)) lead(*replica, queues.all().at(queue->attached));
-    else
+    if (!partition)
       for (const auto& [index, queue] : queues.all()) lead(*replica, queue);
+    else if (!only)
+      for (const QueueState* const queue : queues.in(*partition)) lead(*replica, queues.all().at(queue->attached));
+    else if (const QueueState* const queue = queues.find(*partition, *only))
+      lead(*replica, queues.all().at(queue->attached));
   }
 }
 
-void QueueLeaders::remove_ended(const std::optional<PartitionId>& partition) {
-  for (auto next = partition ? leaders_.lower_bound({*partition, QueueId()}) : leaders_.begin();
-       next != leaders_.end() && (!partition || next->first.first == partition);) {
+void QueueLeaders::remove_ended(const std::optional<PartitionId>& partition, std::optional<QueueId> only) {
+  for (auto next = partition ? leaders_.lower_bound({*partition, only.value_or(QueueId())}) : leaders_.begin();
+       next != leaders_.end() && (!partition || next->first.first == partition) &&
+       (!only || next->first.second == only);) {
     const auto leader = next++;
     if (leader->second->replica() != nullptr) continue;
     const auto [id, queue] = leaders_.extract(leader).key();

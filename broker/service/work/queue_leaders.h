@@ -9,6 +9,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <tuple>
 #include <vector>
 
 #include "broker/service/work/queue_desk.h"
@@ -39,13 +40,14 @@ class QueueLeaders {
   Result<void> add_figures(RaftGroupId group, std::optional<QueueId> queue, pb::LedQueues& into);
   std::size_t worker_count(QueueId queue) const;
   void partition_changed(const PartitionId& partition);
+  void queue_changed(RaftGroupId group, const PartitionId& partition, QueueId queue);
   void queues_changed(RaftGroupId group, const std::optional<PartitionId>& partition);
 
  private:
   using Key = std::pair<PartitionId, QueueId>;
   QueueDesk& desk_of(QueueId queue) { return desks_.try_emplace(queue, context_, call_).first->second; }
   void follow_changes();
-  void remove_ended(const std::optional<PartitionId>& partition);
+  void remove_ended(const std::optional<PartitionId>& partition, std::optional<QueueId> only);
   void lead(Replica& replica, const std::shared_ptr<QueueState>& applied);
   void step_soon();
   void step();
@@ -55,7 +57,7 @@ class QueueLeaders {
   QueuesOfShard shard_;
   std::map<QueueId, QueueDesk> desks_;
   std::map<Key, QueueLeader*> leaders_;
-  std::set<std::pair<RaftGroupId, std::optional<PartitionId>>> changed_;
+  std::set<std::tuple<RaftGroupId, std::optional<PartitionId>, std::optional<QueueId>>> changed_;  ///< nullopt: all
   std::vector<Key> woken_;
   std::vector<std::shared_ptr<QueueLeader>> ended_;  ///< until the next step, because one may be calling
   bool steps_ = false;

@@ -127,6 +127,10 @@ std::size_t WorkService::worker_count(QueueId queue) const { return leaders_->wo
 
 void WorkService::partition_changed(const PartitionId& partition) { leaders_->partition_changed(partition); }
 
+void WorkService::queue_changed(RaftGroupId group, const PartitionId& partition, QueueId queue) {
+  leaders_->queue_changed(group, partition, queue);
+}
+
 void WorkService::queues_changed(RaftGroupId group, const std::optional<PartitionId>& partition) {
   leaders_->queues_changed(group, partition);
 }

@@ -46,6 +46,7 @@ class WorkService {
 
   // ---- See ApplyObserver ----
   void partition_changed(const PartitionId& partition);
+  void queue_changed(RaftGroupId group, const PartitionId& partition, QueueId queue);
   void queues_changed(RaftGroupId group, const std::optional<PartitionId>& partition);
 
  private:

@@ -187,6 +187,17 @@ TEST_F(WorkLimits, WorkersDoNotUseUpTheRestOfAFullDisk) {
   EXPECT_EQ(figures().done_total(), 300U);
 }
 
+/// A review would wake the job, whose time has come by a jump of the clock.
+TEST_F(WorkLimits, AnAttachReviewsNoOtherQueue) {
+  begin();
+  publish({{.due = in(1h)}});
+  run(100ms);
+  clock().set_wall_skew(2h);
+  submit(AttachQueueCommand{partition(), QueueId(78), "other", {}, Offset(1)});
+  run(10ms);
+  EXPECT_EQ(jobs(), "1 waiting");
+}
+
 TEST_F(WorkLimits, AQueueHasFiveThousandWorkers) {
   begin();
   TestWorker& first = worker();

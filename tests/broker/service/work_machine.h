@@ -217,6 +217,9 @@ class WorkMachine : public ShardMachine {
   void partition_changed(const PartitionId& id, bool) override {
     if (threads_[0]) work(group_of(id.index.value)).partition_changed(id);
   }
+  void queue_changed(RaftGroupId group, const PartitionId& id, QueueId queue) override {
+    if (threads_[0]) work(group).queue_changed(group, id, queue);
+  }
   void queues_changed(RaftGroupId group, const std::optional<PartitionId>& id) override {
     if (threads_[0]) work(group).queues_changed(group, id);
   }
