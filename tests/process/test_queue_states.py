@@ -31,9 +31,9 @@ class BadStates(QueueTest):
 
     def test_a_malformed_due_time(self):
         self.queue()
-        for due in ("tomorrow", "", "1.5", "9" * 30, "1"):
+        for due in ("tomorrow", "", "1.5", "9" * 30, "0"):
             self.ok("produce", "mail", "--header", f"sluice-due={due}", given=f"{due}\n".encode())
-        self.assertEqual((self.drain("cat").out, self.counts()), (b"1", {"done": 1, "dead": 4}))
+        self.assertEqual((self.drain("cat").out, self.counts()), (b"0", {"done": 1, "dead": 4}))
         self.assertRegex(self.cause("dead"), "mail/0/3 .*sluice-due")
         self.ok("queue", "redrive", "mailer", "--job", "mail/0/0", "--yes")
         self.assertEqual(self.drain("cat").out, b"tomorrow")

@@ -59,6 +59,8 @@ bool may_read_ahead(const JobBoard& board) {
 std::optional<std::int64_t> due_time_of(const RecordView& record) {
   // Later times are in the year 10000, and count as its start.
   constexpr std::uint64_t kLatestMs = 253'402'300'800'000;
+  // Earlier times are before 1974. They are durations of up to three years, or seconds since 1970.
+  constexpr std::uint64_t kEarliestMs = 100'000'000'000;
   ByteReader in(record.headers);
   const auto field = [&] { return as_text(in.take(static_cast<std::size_t>(std::max(in.zigzag32(), 0)))); };
   std::optional<std::string_view> text;
@@ -69,6 +71,7 @@ std::optional<std::int64_t> due_time_of(const RecordView& record) {
   const char* const begin = std::to_address(text->begin());
   const auto [end, error] = std::from_chars(begin, begin + text->size(), due_ms);
   if (error != std::errc() || end != begin + text->size() || due_ms > INT64_MAX) return std::nullopt;
+  if (due_ms != 0 && due_ms < kEarliestMs) return std::nullopt;
   return std::min(due_ms, kLatestMs);
 }
 
@@ -116,7 +119,9 @@ bool JobIntake::add_record(const RecordView& record, std::int64_t since_ms) {
     // Leases and outcomes may split the range into single jobs.
     most_open_ = board_.jobs().size() + room_of(board_, options_).jobs;
   } else if (!due_ms) {
-    job.reason = job_reason("the header sluice-due is malformed: it must have the milliseconds since 1970 in decimal");
+    job.reason = job_reason(
+        "the header sluice-due is malformed: it must have the milliseconds since 1970 in decimal, not seconds or a "
+        "duration");
     leases_.bury(range_of(record.offset), std::move(job), now_);
   } else if (*due_ms > now_.wall_ms || (*due_ms > 0 && has_earlier_job(board_, {*due_ms, record.offset}))) {
     job.time_ms = *due_ms;

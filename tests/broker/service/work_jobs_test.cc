@@ -129,10 +129,17 @@ TEST_F(WorkJobs, KafkasResponsesShrinkAndALastAttemptGoesAlone) {
   EXPECT_EQ(take(one), "4#4");
 }
 
+TEST_F(WorkJobs, ADueTimeInSecondsOrADurationIsDeadInsteadOfEarly) {
+  begin();
+  publish({{.due = "60000"}, {.due = "1798462944"}, {.due = "31536000000"}, {.due = in(-72h)}});
+  EXPECT_EQ(jobs(), "1 ready, 3 dead");
+  EXPECT_NE(figures().last_dead().reason().find("not seconds or a duration"), std::string::npos);
+}
+
 TEST_F(WorkJobs, DelaysFollowTheWallClockAndAMalformedOneIsDead) {
   begin();
   publish(
-      {{.due = in(72h)}, {.due = "soon"}, {.due = "-1"}, {.due = ""}, {.due = "1"}, {.due = "9223372036854775807"}});
+      {{.due = in(72h)}, {.due = "soon"}, {.due = "-1"}, {.due = ""}, {.due = "0"}, {.due = "9223372036854775807"}});
   EXPECT_EQ(jobs(), "1 ready, 2 waiting, 3 dead");
   EXPECT_NE(figures().last_dead().reason().find("sluice-due"), std::string::npos);
   clock().set_wall_skew(72h);

@@ -47,14 +47,17 @@ TEST_F(WorkerTest, TheFirstWorkerCreatesItsQueueAndGetsWholeRecords) {
   EXPECT_TRUE(worker.created());
   EXPECT_FALSE(work(0).created());
   producer_
-      .send("mail",
-            {.key = "k", .value = "v", .headers = {{"a", "b"}, {"sluice-due", "x"}}, .partition = 0, .due_ms = 17})
+      .send("mail", {.key = "k",
+                     .value = "v",
+                     .headers = {{"a", "b"}, {"sluice-due", "x"}},
+                     .partition = 0,
+                     .due_ms = 1'000'000'000'017})
       .value();
   const Job job = next(worker);
   EXPECT_EQ(job.id(), "mail/0/0");
   EXPECT_EQ(job.attempt(), 1U);
   EXPECT_TRUE(job.record().key == "k" && job.record().value == "v" && job.record().header("a") == "b");
-  EXPECT_TRUE(job.record().header("sluice-due") == "17" && job.record().header_count == 2);
+  EXPECT_TRUE(job.record().header("sluice-due") == "1000000000017" && job.record().header_count == 2);
   EXPECT_EQ(done(job), "ok");
   EXPECT_EQ(done(job), "invalid_argument");
   EXPECT_EQ(outcome(worker.next(1ms)), "timed_out");

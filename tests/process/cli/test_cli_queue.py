@@ -111,7 +111,7 @@ class Verbs(QueueTest):
 
     def test_a_due_time_in_another_unit_gets_a_hint(self):
         self.queue()
-        for due, said in (("60000", "runs at once"), ("1798462944", "runs at once"), ("1798462944" + "0" * 9, "never runs"), ("3d", "is dead")):
+        for due, said in (("60000", "is dead"), ("1798462944", "is dead"), ("1798462944" + "0" * 9, "never runs"), ("3d", "is dead")):
             self.assertEqual(self.ok("produce", "mail", "--header", f"sluice-due={due}", given=b"a\nb\n").err.count(said), 1)
         self.assertEqual(self.ok("produce", "mail", "a", "--header", "sluice-due=1798462944000").err, "")
 
