@@ -145,14 +145,14 @@ void NativeSession::greet(const native::Frame& frame) {
   welcome.set_max_requests_in_flight(static_cast<std::uint32_t>(settings.max_requests_in_flight));
   welcome.set_publish_window_bytes(publish_window_bytes_);
   welcome.set_server_software(settings.software);
-  welcome.set_features(native::kFeatureFirstOffsets | native::kFeatureGroups | native::kFeatureConfig |
-                       native::kFeatureDiscovery | native::kFeatureAuth | native::kFeatureCluster |
-                       native::kFeatureLiveSettings | native::kFeatureLocks | native::kFeatureGroupChanges |
-                       native::kFeatureInspection | native::kFeatureStandings | native::kFeatureFillers |
-                       native::kFeatureConditions | native::kFeatureTransactions | native::kFeatureTransactionTools |
-                       native::kFeatureQueues | native::kFeatureIssuers | native::kFeatureProblems |
-                       native::kFeatureBalance | native::kFeatureGroupWatch | native::kFeatureRollouts |
-                       native::kFeaturePolicies | native::kFeatureBacklog | native::kFeatureMesh);
+  welcome.set_features(
+      native::kFeatureFirstOffsets | native::kFeatureGroups | native::kFeatureConfig | native::kFeatureDiscovery |
+      native::kFeatureAuth | native::kFeatureCluster | native::kFeatureLiveSettings | native::kFeatureLocks |
+      native::kFeatureGroupChanges | native::kFeatureInspection | native::kFeatureStandings | native::kFeatureFillers |
+      native::kFeatureConditions | native::kFeatureTransactions | native::kFeatureTransactionTools |
+      native::kFeatureQueues | native::kFeatureIssuers | native::kFeatureProblems | native::kFeatureBalance |
+      native::kFeatureGroupWatch | native::kFeatureRollouts | native::kFeaturePolicies | native::kFeatureBacklog |
+      native::kFeatureMesh | native::kFeatureRetries);
   welcome.set_login_lifetime_ms(login_lifetime_ms());
   if (!caller_->login.is_anonymous()) welcome.set_principal(caller_->login.principal());
   welcome.set_idle_timeout_ms(

@@ -53,6 +53,7 @@ struct JobChoice {
     waiting,
     alive,  ///< ready, unread, waiting and blocked jobs. A redrive takes the waiting ones
     all,
+    retries,  ///< the waiting jobs that have used an attempt
   };
   States states = States::dead;
   std::optional<Offset> job = {};  ///< only this job, if it has one of the states

@@ -51,7 +51,7 @@ Result<std::vector<SpoolRun>> decode_runs(std::string_view edit) {
                  number(),         Offset(number()),       Offset(number()),       Offset(number())};
     run.kind = RunKind{in.le<std::uint8_t>()};
     if (run.kind == RunKind::blocked) run.key = in.le<std::uint64_t>();
-    if (in.failed() || run.kind > RunKind::blocked || run.last.value < std::int64_t{run.jobs} - 1 ||
+    if (in.failed() || run.kind > RunKind::retrying || run.last.value < std::int64_t{run.jobs} - 1 ||
         run.last.value == INT64_MAX || run.next_due_ms > run.last_due_ms)
       return fail(Errc::malformed, "a run of a spool does not follow its format");
     runs.push_back(run);

@@ -33,6 +33,7 @@ enum class RunKind : std::uint8_t {
   dead,        ///< the due times are the times of death
   unreadable,  ///< dead jobs without records
   blocked,     ///< level 3: jobs in the line of one key. The due times are their numbers in that line
+  retrying,    ///< level 3: waiting jobs that have used an attempt. Below that level they are in `waiting` runs
 };
 inline bool is_dead(RunKind kind) { return kind == RunKind::dead || kind == RunKind::unreadable; }
 

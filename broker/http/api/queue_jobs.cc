@@ -56,10 +56,11 @@ struct JobChange {
   JobChange(Arguments& given, bool is_purge) : plan(given), purges(is_purge), chosen{given.text("name")} {
     using enum JobChoice::States;
     // The flags are those of the command line.
-    const char* const flag = purges ? "dead" : "waiting";
-    const bool has_flag = given.flag(flag);
+    const bool only_retries = !purges && given.flag("retries");
+    const char* const flag = purges ? "dead" : only_retries ? "retries" : "waiting";
+    const bool has_flag = given.flag(purges ? "dead" : "waiting") || only_retries;
     if (const auto id = given.optional_text("job")) chosen.job = job_named(given, *id);
-    chosen.states = purges == has_flag ? dead : !purges ? waiting : chosen.job ? all : alive;
+    chosen.states = purges == has_flag ? dead : only_retries ? retries : !purges ? waiting : chosen.job ? all : alive;
     plan.is_logged = true;
     plan.command = queue_command(purges ? "purge" : "redrive", chosen.queue,
                                  (has_flag ? fmt::format(" --{}", flag) : "") +
@@ -68,6 +69,7 @@ struct JobChange {
 
   std::string subject(const QueueSummary& sums) const {
     if (chosen.job) return "job " + job_id_text(*chosen.job);
+    if (chosen.states == JobChoice::States::retries) return "all jobs that wait for their next attempt";
     const auto [kind, count] = chosen.states == JobChoice::States::dead ? std::pair("dead", sums.dead)
                                : chosen.states == JobChoice::States::waiting
                                    ? std::pair("waiting", sums.waiting)

@@ -230,7 +230,10 @@ void handle_redrive_jobs(NativeCallPtr call) {
   const auto asked = call->parse<native::pb::RedriveJobs>();
   if (!asked) return;
   queue_frames::Asking to(std::move(call));
-  to.queues.redrive(to.caller, queue_frames::chosen_by(*asked, asked->waiting() ? waiting : dead),
+  to.queues.redrive(to.caller,
+                    queue_frames::chosen_by(*asked, asked->retries()   ? retries
+                                                    : asked->waiting() ? waiting
+                                                                       : dead),
                     to.answer<std::uint64_t>(native::FrameKind::jobs_changed, queue_frames::count_of));
 }
 

@@ -47,7 +47,7 @@ void walk_runs(const JobsStepPtr& step, Offset from) {
                            : run.kind == RunKind::blocked   ? JobState::blocked
                            : run.last_due_ms > step->now_ms ? JobState::waiting
                                                             : JobState::ready;
-    if (!step->chooses(state) || (redrives && run.kind == RunKind::unreadable)) continue;
+    if (!step->chooses(state, run.kind == RunKind::retrying) || (redrives && run.kind == RunKind::unreadable)) continue;
     jobs += run.jobs;
     run.kind = RunKind::redriven;
     run.next_due_ms = run.last_due_ms = step->now_ms;
@@ -68,7 +68,9 @@ void walk_open_jobs(const JobsStepPtr& step, OffsetRange rest) {
       return walk_runs(step, Offset(0));
     const OffsetRange jobs{std::max(next->first, rest.from), std::min(next->second.to, rest.to)};
     rest.from = jobs.to;
-    if (!step->chooses(next->second.job.state) || (redrives && next->second.job.unreadable)) continue;
+    if (!step->chooses(next->second.job.state, next->second.job.attempts != 0) ||
+        (redrives && next->second.job.unreadable))
+      continue;
     if (redrives)
       board.put(jobs, step->redriven(next->second.job));
     else

@@ -91,12 +91,12 @@ JobState JobsStep::state_of(const SpooledJob& job, const SpoolRun& run) const {
   return is_dead(run.kind) ? JobState::dead : job.within(run).due_ms > now_ms ? JobState::waiting : JobState::ready;
 }
 
-bool JobsStep::chooses(JobState state) const {
+bool JobsStep::chooses(JobState state, bool has_failed) const {
   using enum JobChoice::States;
   if (question.has_reset()) return true;
   const auto states = static_cast<JobChoice::States>(question.has_purge() ? question.purge() : question.redrive());
   if (state == JobState::dead) return states == dead || states == all;
-  if (state == JobState::waiting && states == waiting) return true;
+  if (state == JobState::waiting && (states == waiting || (states == retries && has_failed))) return true;
   return (states == alive || states == all) &&
          (question.has_purge() ? state != JobState::running : state == JobState::waiting);
 }

@@ -24,7 +24,7 @@ struct JobsStep {
   pb::JobsAnswer::Job& show(const SpooledJob& job, const SpoolRun& run, bool with_record);
   JobState state_of(const SpooledJob& job, const SpoolRun& run) const;
   /// Whether the question's redrive or purge takes jobs in this state.
-  bool chooses(JobState state) const;
+  bool chooses(JobState state, bool has_failed = false) const;
   /// Returns the job as a redrive leaves it.
   OpenJob redriven(OpenJob job) const;
 

@@ -43,7 +43,7 @@ void change_one_job(const JobsStepPtr& step, const OpenJob& job, const std::stri
         {Errc::invalid_argument,
          fmt::format("the job at offset {} is running, so it can't be purged; pause the queue, and stop its worker",
                      offset.value)});
-  if (!step->chooses(job.state)) return finish_when_applied(step);
+  if (!step->chooses(job.state, job.attempts != 0)) return finish_when_applied(step);
   if (job.unreadable && step->question.has_redrive())
     return step->refuse(
         {Errc::invalid_argument,

@@ -4,6 +4,7 @@
 
 #include "broker/core/queues/queue_rows.h"
 #include "broker/service/cluster/leaders.h"
+#include "broker/service/cluster/stored_formats.h"
 #include "broker/service/queues/job_walks.h"
 #include "broker/service/queues/queue_figures.h"
 #include "broker/service/queues/queue_service.h"
@@ -96,6 +97,10 @@ void QueueService::redrive(const CallerPtr& caller, ChosenJobs jobs, Done<std::u
     if (!found) return done(fail(found.error()));
     if (auto denial = jobs.job ? std::nullopt : QueueRights(context_, caller).check_to_read_all(jobs.queue))
       return done(fail(*denial));
+    if (jobs.states == JobChoice::States::retries)
+      if (const auto known = check_formats(context_, kSpoolFormats, Errc::unsupported, "redrive of only the retries");
+          !known)
+        return done(fail(known.error()));
     change_chosen_jobs(context_, **found, jobs, redrive_jobs, std::move(done));
   });
 }

@@ -17,7 +17,8 @@ constexpr std::size_t kMostMovedRuns = 256;
 constexpr std::size_t kRunsOfJoinSearch = 16384;
 constexpr Nanos kJoinsFor = std::chrono::seconds(3);
 
-RunKind kind_of_run_for(const OpenJob& job) {
+RunKind kind_of_run_for(const OpenJob& job, bool has_level) {
+  if (job.state == JobState::waiting && job.attempts != 0 && has_level) return RunKind::retrying;
   if (job.state == JobState::blocked) return RunKind::blocked;
   return job.state != JobState::dead ? RunKind::waiting : job.unreadable ? RunKind::unreadable : RunKind::dead;
 }
@@ -136,8 +137,8 @@ MovePlan SpoolMover::plan_return() const {
 /// Adds the jobs of a range, if they belong into the same run as the others. Returns false if the plan is full.
 bool SpoolMover::add_range(MovePlan& plan, Offset first, Offset below, std::size_t most) const {
   const JobRange& range = site_.board().jobs().from(first)->second;
-  if (plan.empty()) plan.kind = kind_of_run_for(range.job);
-  if (plan.kind != kind_of_run_for(range.job)) return true;
+  if (plan.empty()) plan.kind = kind_of_run_for(range.job, has_level_);
+  if (plan.kind != kind_of_run_for(range.job, has_level_)) return true;
   for (Offset job = first; job < std::min(range.to, below) && plan.jobs.size() < most; job = job.next())
     if (!unmovable_.contains(job)) plan.jobs.push_back({job, range.job});
   return plan.jobs.size() < most;
@@ -149,13 +150,15 @@ MovePlan SpoolMover::plan_resting() {
   if (resting_jobs(index) < least) return {};
   const std::int64_t soon = soon_ms();
   const Offset end = site_.state().next;
-  std::array<MovePlan, 3> plans;
-  auto& [waiting, dead, unreadable] = plans;
+  std::array<MovePlan, 4> plans;
+  auto& [waiting, retrying, dead, unreadable] = plans;
   for (auto job = index.delayed.rbegin(); job != index.delayed.rend() && job->first > soon; ++job)
-    if (!add_range(waiting, job->second, end, most)) break;
+    if (!add_range(has_level_ && site_.board().jobs().find(job->second)->attempts != 0 ? retrying : waiting,
+                   job->second, end, most))
+      break;
   for (const auto& [died_ms, first] : index.dead)
     if (!add_range(site_.board().jobs().find(first)->unreadable ? unreadable : dead, first, end, most)) break;
-  const std::size_t found = waiting.jobs.size() + dead.jobs.size() + unreadable.jobs.size();
+  const std::size_t found = waiting.jobs.size() + retrying.jobs.size() + dead.jobs.size() + unreadable.jobs.size();
   if (found < most) staying_jobs_ = resting_jobs(index) - found;
   if (found < std::min(least, most)) return {};
   return std::move(*std::ranges::max_element(plans, {}, [](const MovePlan& plan) { return plan.jobs.size(); }));

@@ -15,22 +15,22 @@ struct QueueJobsOptions {
   bool purges = false;  ///< otherwise it redrives
   std::string name, output = "table";
   std::optional<std::string> job;
-  bool waiting = false, dead = false, yes = false;
+  bool waiting = false, retries = false, dead = false, yes = false;
 
   const char* attempt() const { return purges ? "purge" : "redrive"; }
 };
 
 JobCounts chosen_job_counts(const QueueJobsOptions& given, const JobCounts& all) {
   if (given.purges && !given.dead) return {.ready = all.ready, .waiting = all.waiting, .blocked = all.blocked};
-  return given.waiting ? JobCounts{.waiting = all.waiting} : JobCounts{.dead = all.dead};
+  return given.waiting || given.retries ? JobCounts{.waiting = all.waiting} : JobCounts{.dead = all.dead};
 }
 
 int report_changed_jobs(const Session& session, const QueueJobsOptions& given, std::uint64_t count) {
   const char* const done = given.purges ? "purged" : "redriven";
   if (given.output == "json") return session.print(queue_json_text({{"queue", given.name}, {done, count}}));
-  const char* const hint = count != 0 || given.dead || given.waiting ? ""
-                           : given.purges                            ? "; --dead purges the dead ones"
-                                                                     : "; --waiting redrives the waiting ones";
+  const char* const hint = count != 0 || given.dead || given.waiting || given.retries ? ""
+                           : given.purges                                             ? "; --dead purges the dead ones"
+                                          : "; --retries and --waiting redrive waiting ones";
   session.note(fmt::format("{} of '{}' {} {}{}", count_of(count, "job"), visible(given.name), count == 1 ? "is" : "are",
                            done, hint));
   return kDone;
@@ -49,6 +49,7 @@ int complain_of_job_state(const Session& session, const Admin& admin, const Queu
   }
   const char* const advice = state == "finished" ? "it is done, purged or lost; `sluice produce` makes a new job"
                              : given.purges      ? "--dead takes only a dead job, and a running job can't be purged"
+                             : given.retries     ? "--retries takes only a waiting job that has used an attempt"
                                                  : "a redrive takes a dead job, or a waiting one with --waiting";
   return session.complain(
       fmt::format("cannot {} the job {}: its state is {}", given.attempt(), visible(*given.job), state), advice);
@@ -70,15 +71,18 @@ int change_jobs(Session& session, const QueueJobsOptions& given) {
     if (!told) return complain_of_queue(session, given.attempt(), given.name, told.error());
     const QueueInfo chosen{.jobs = chosen_job_counts(given, told->queue.jobs), .complete = told->queue.complete};
     if (!given.job && chosen.complete && !has_jobs(chosen.jobs)) return report_changed_jobs(session, given, 0);
-    const std::string jobs = given.job ? fmt::format("the job {} of '{}'", visible(*given.job), visible(given.name))
-                                       : fmt::format("jobs of '{}' ({})", visible(given.name), jobs_text(chosen));
-    if (given.waiting && !given.job)
-      session.note("this also runs all delayed jobs before their time, not only the retries; --job runs a single one");
+    const std::string jobs = given.job
+                                 ? fmt::format("the job {} of '{}'", visible(*given.job), visible(given.name))
+                                 : fmt::format("{}jobs of '{}' ({})", given.retries ? "the retries among the " : "",
+                                               visible(given.name), jobs_text(chosen));
+    if (given.waiting && !given.retries && !given.job)
+      session.note("this also runs all delayed jobs before their time; --retries spares them");
     if (!session.may_destroy(false, given.purges ? "Drop " + jobs + " for good?" : "Run " + jobs + " now?"))
       return kFailed;
   }
-  const auto count = given.purges ? admin.purge_jobs(given.name, {given.dead, given.job}, session.timeout()).get()
-                                  : admin.redrive_jobs(given.name, {given.waiting, given.job}, session.timeout()).get();
+  const auto count =
+      given.purges ? admin.purge_jobs(given.name, {given.dead, given.job}, session.timeout()).get()
+                   : admin.redrive_jobs(given.name, {given.waiting, given.job, given.retries}, session.timeout()).get();
   if (!count) return complain_of_queue(session, given.attempt(), given.name, count.error());
   if (given.job && *count == 0) return complain_of_job_state(session, admin, given);
   return report_changed_jobs(session, given, *count);
@@ -103,6 +107,8 @@ Command queue_redrive_verb(Session& session) {
   const auto given = std::make_shared<QueueJobsOptions>();
   Command verb = changing_jobs_verb(
       session, given, {"--waiting", "", "the waiting jobs instead: retries, and delayed jobs too", &given->waiting});
+  verb.flags.insert(verb.flags.begin(),
+                    Flag{"--retries", "", "the jobs that wait for their next attempt instead", &given->retries});
   verb.also = {"retry", "requeue"};
   verb.aliases = {{"--dead", ""}};
   verb.summary = "let dead or waiting jobs run now";
@@ -110,6 +116,7 @@ Command queue_redrive_verb(Session& session) {
       "The jobs get all their attempts again. Nothing is written to the topic, so its other readers see no duplicate.",
       R"(json is {"queue", "redriven"}.)"};
   verb.examples = {{"sluice queue redrive mailer", "all dead jobs; asks first"},
+                   {"sluice queue redrive mailer --retries", "end the back-offs after an outage"},
                    {"sluice queue redrive mailer --waiting --job mail/0/17", "one job need not wait any longer"}};
   return verb;
 }

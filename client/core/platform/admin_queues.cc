@@ -112,16 +112,17 @@ std::shared_ptr<Question> about(std::string queue) {
 /// Only a `repeatable` question is asked again after a lost connection.
 template <class T, class Answer>
 Pending<T> ask(Admin::Impl* admin, FrameKind kind, std::shared_ptr<ProtoMessage> question, bool repeatable,
-               Admin::Timeout timeout, Result<T> (*convert)(const Answer&)) {
+               Admin::Timeout timeout, Result<T> (*convert)(const Answer&),
+               std::uint64_t feature = native::kFeatureQueues) {
   if (admin == nullptr) return kAbsent;
-  return admin->ask<T, Answer>(kind, std::move(question), repeatable, timeout, convert, native::kFeatureQueues);
+  return admin->ask<T, Answer>(kind, std::move(question), repeatable, timeout, convert, feature);
 }
 
 /// The same for a question that may name one job.
 template <class T, class Answer, class Question>
 Pending<T> ask_for_job(Admin::Impl* admin, FrameKind kind, std::shared_ptr<Question> question,
                        const std::optional<std::string>& id, Admin::Timeout timeout,
-                       Result<T> (*convert)(const Answer&)) {
+                       Result<T> (*convert)(const Answer&), std::uint64_t feature = native::kFeatureQueues) {
   if (admin != nullptr && id) {
     const auto parts = split_job_id(*id);
     if (!parts) {
@@ -134,7 +135,7 @@ Pending<T> ask_for_job(Admin::Impl* admin, FrameKind kind, std::shared_ptr<Quest
     question->mutable_job()->set_partition(parts->partition);
     question->mutable_job()->set_offset(parts->offset);
   }
-  return ask(admin, kind, std::move(question), kind == FrameKind::find_job, timeout, convert);
+  return ask(admin, kind, std::move(question), kind == FrameKind::find_job, timeout, convert, feature);
 }
 
 std::shared_ptr<told::EditQueue> edit_of(std::string queue, const QueueChange& change) {
@@ -215,9 +216,11 @@ Pending<JobInfo> Admin::job(std::string queue, const std::string& id, Timeout ti
 
 Pending<std::uint64_t> Admin::redrive_jobs(std::string queue, const RedriveOptions& options, Timeout timeout) const {
   const auto question = queue_admin::about<native::pb::RedriveJobs>(std::move(queue));
+  question->set_retries(options.retries);
   question->set_waiting(options.waiting);
   return queue_admin::ask_for_job(impl_.get(), native::FrameKind::redrive_jobs, question, options.job, timeout,
-                                  queue_admin::count_of);
+                                  queue_admin::count_of,
+                                  options.retries ? native::kFeatureRetries : native::kFeatureQueues);
 }
 
 Pending<std::uint64_t> Admin::purge_jobs(std::string queue, const PurgeOptions& options, Timeout timeout) const {

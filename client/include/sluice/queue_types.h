@@ -110,6 +110,7 @@ struct JobPage {
 struct RedriveOptions {
   bool waiting = false;                 ///< the waiting jobs instead of the dead ones
   std::optional<std::string> job = {};  ///< an id: only this job, if it has that state
+  bool retries = false;                 ///< only the waiting jobs that have used an attempt, so no delayed ones
 };
 /// The options of Admin::purge_jobs().
 struct PurgeOptions {

@@ -104,6 +104,21 @@ TEST_F(JobOperators, ARedriveResetsTheAttemptsAndWritesNoRecord) {
   EXPECT_EQ(values().size(), 111U);
 }
 
+TEST_F(JobOperators, ARedriveOfRetriesSparesDelayedJobs) {
+  begin({.backoff = {1h}});
+  publish_delayed(5, 1h);
+  publish_delayed(40, 0s);
+  ASSERT_EQ(work_for(1s, JobOutcome::retry).size(), 40U);
+  publish_delayed(40, 1h);
+  publish_delayed(1, 0s);
+  ASSERT_EQ(work_for(1s, JobOutcome::retry).size(), 1U);
+  EXPECT_EQ(redrive({retries, Offset(50)}), "0");
+  EXPECT_EQ(redrive({retries, Offset(10)}), "1");
+  EXPECT_EQ(redrive({retries}), "40");
+  EXPECT_EQ(work_for(1s).size(), 41U);
+  EXPECT_EQ(jobs(), "45 waiting");
+}
+
 TEST_F(JobOperators, APurgeCountsItsJobsAndSparesRunningOnes) {
   begin_with_all_states();
   EXPECT_EQ(purge({all, Offset(86)}), "invalid_argument");

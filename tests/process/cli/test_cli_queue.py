@@ -109,6 +109,15 @@ class Verbs(QueueTest):
         self.refused("queue", "redrive", "mailer", "--waiting", says=["all delayed jobs"])
         self.refused("queue", "redrive", "mailer", "--dry-run", status=2, says=["queue peek"])
 
+    def test_a_redrive_of_retries_spares_delayed_jobs(self):
+        self.queue("backoff=1h", jobs=["failed"])
+        self.ok("produce", "mail", "reminder", "--delay", "30d")
+        self.drain("false")
+        self.await_counts(waiting=2)
+        self.refused("queue", "redrive", "mailer", "--retries", "--job", "mail/0/1", "--yes", says=["used an attempt"])
+        self.ok("queue", "redrive", "mailer", "--retries", "--yes")
+        self.assertEqual((self.drain("cat").out, self.counts()), (b"failed", {"waiting": 1, "done": 1}))
+
     def test_a_due_time_in_another_unit_gets_a_hint(self):
         self.queue()
         for due, said in (("60000", "is dead"), ("1798462944", "is dead"), ("1798462944" + "0" * 9, "never runs"), ("3d", "is dead")):

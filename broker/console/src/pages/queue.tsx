@@ -69,7 +69,7 @@ function Partitions({ queue: { partitions, partition_count, jobs } }: { queue: Q
         { name: "First unread", figure: true, cell: ({ next }) => number(next) },
       ]} />
       {partition_count > partitions.length && <p class="quiet">The list leaves out {count(partition_count - partitions.length, "partition")}.</p>}
-      {jobs.spool_bytes > 0 && <p class="quiet">The copies of waiting and dead jobs take {size(jobs.spool_bytes)} on the disk.</p>}
+      {jobs.spool_bytes > 0 && <p class="quiet">The copies of waiting, blocked and dead jobs take {size(jobs.spool_bytes)} on the disk.</p>}
     </>
   );
 }
@@ -97,6 +97,7 @@ function Actions({ queue: { name, paused } }: { queue: Queue }) {
       {verb && <ChangeDialog title={`${verb} the queue ${name}`} call="queue/pause" body={{ name, end: verb === "Resume" }} action={verb} onClose={() => setVerb(undefined)} />}
       <Menu label="Actions" items={[
         { label: "Redrive the dead jobs", dialog: (close) => <Redrive name={name} state="dead" onClose={close} /> },
+        { label: "Run the retries now", dialog: (close) => <Redrive name={name} state="retrying" onClose={close} /> },
         { label: "Run the waiting jobs now", dialog: (close) => <Redrive name={name} state="waiting" onClose={close} /> },
         { label: "Purge the dead jobs", danger: true, dialog: (close) => <Purge name={name} state="dead" onClose={close} /> },
         { label: "Purge the jobs that are yet to run", danger: true, dialog: (close) => <Purge name={name} onClose={close} /> },

@@ -31,11 +31,12 @@ interface Chosen extends Closes {
   job?: string;
 }
 
-const redriveLabel = (state?: string): string => (state === "waiting" ? "Run now" : "Redrive");
+const waits = (state?: string): boolean => state === "waiting" || state === "retrying";
+const redriveLabel = (state?: string): string => (waits(state) ? "Run now" : "Redrive");
 
 export function Redrive({ name, state, job, onClose }: Chosen) {
-  const title = `${state === "waiting" ? "Run" : "Redrive"} the ${job ? "job " + job : `${state} jobs of ${name}`}`;
-  return <ChangeDialog title={title} call="queue/redrive" body={{ name, waiting: state === "waiting", job }} action={redriveLabel(state)} onClose={onClose} />;
+  const title = `${waits(state) ? "Run" : "Redrive"} the ${job ? "job " + job : `${state} jobs of ${name}`}`;
+  return <ChangeDialog title={title} call="queue/redrive" body={{ name, waiting: state === "waiting", retries: state === "retrying", job }} action={redriveLabel(state)} onClose={onClose} />;
 }
 
 export function Purge({ name, state, job, onClose }: Chosen) {
