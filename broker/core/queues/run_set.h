@@ -7,7 +7,8 @@
 //
 //   last i64, jobs u32, bytes u32, next due i64, last due i64, head i64, lowest i64, highest i64, kind u8
 //
-// From level 3 on, a blocked run ends with its key (u64).
+// From level 3 on, a blocked run ends with its key (u64). An amended run has 128 added to its kind, and ends with
+// its attempts (u32).
 //
 // Invariants: runs do not overlap. No run and no block is empty. Owner: the state of a queue in a partition.
 #pragma once
@@ -48,6 +49,9 @@ struct SpoolRun {
   Offset head = {};                  ///< the next job
   Offset lowest = {}, highest = {};  ///< no job lies outside of these
   RunKind kind = RunKind::waiting;
+  /// The run's one job went back to its old place on a full disk. Its time and attempts are those of the run.
+  bool amended = false;
+  std::uint32_t attempts = 0;
   std::uint64_t key = 0;  ///< of a blocked run
 
   Offset next() const { return last.plus(1 - std::int64_t{jobs}); }

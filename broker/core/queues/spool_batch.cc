@@ -42,9 +42,10 @@ bool read_spooled_job(ByteSpan value, SpooledJob& job) {
 
 SpooledJob SpooledJob::within(const SpoolRun& run) const {
   SpooledJob job = *this;
-  if (run.kind != RunKind::redriven) return job;
+  if (run.kind != RunKind::redriven && !run.amended) return job;
   job.due_ms = run.last_due_ms;
-  job.attempts = 0;
+  job.attempts = run.kind == RunKind::redriven ? 0 : run.attempts;
+  if (run.amended) job.reason = {};  // it is that of an earlier attempt
   return job;
 }
 

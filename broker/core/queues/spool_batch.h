@@ -27,7 +27,7 @@ struct SpooledJob {
   std::uint32_t bytes = 0;  ///< its share of its batch
 
   DueOrder order() const { return {due_ms, record.offset}; }
-  /// A redrive changes only the run. This returns the job with that change.
+  /// A redrive or an amendment changes only the run. This returns the job with that change.
   SpooledJob within(const SpoolRun& run) const;
 };
 

@@ -49,9 +49,23 @@ class SpoolMove : public std::enable_shared_from_this<SpoolMove> {
     if ((found.record == nullptr && !seen.job.unreadable) ||
         RunWriter::most_bytes_of(job) > site_.replica().most_batch_bytes())
       moved_.unmovable.push_back(seen.offset);
+    else if (plan_.in_place)
+      put_back(job, is_lined ? seen.job.key : 0);
     else
       writer_.add(job, is_lined ? seen.job.key : 0);
     return writer_.bytes() < plan_.most_bytes;
+  }
+
+  void put_back(const SpooledJob& job, std::uint64_t key) {
+    if (site_.walks != 0 || moved_.jobs == plan_.spare_runs) return;
+    const RunEntry entry{job.order(), job.place, static_cast<std::uint32_t>(RunWriter::most_bytes_of(job)), key};
+    SpoolRun run = run_of({&entry, 1}, *plan_.kind);
+    run.amended = true;
+    run.attempts = job.attempts;
+    site_.board().edit_runs(encode_runs({&run, 1}));
+    site_.board().erase(range_of(job.record.offset));
+    site_.may_end_command();
+    ++moved_.jobs;
   }
 
   void copy_run(std::size_t nth) {

@@ -19,6 +19,7 @@ struct MovePlan {
   std::vector<SpoolRun> runs = {};
   std::size_t most_bytes = 0;  ///< of open jobs; the last one may exceed it
   std::size_t spare_runs = 0;  ///< so many may be added
+  bool in_place = false;       ///< nothing is appended: each job becomes an amended run at the place that it has
 
   bool empty() const { return jobs.empty() && runs.empty(); }
 };

@@ -30,6 +30,8 @@ void SpoolMover::make_room(bool for_due_jobs) {
     staying_jobs_ = 0;
     lines_stay_ = false;
   }
+  // A return needs no disk, so a job that has just failed does not wait for the next tick.
+  if (site_.replica().lacks_room() && (!waited || resting_jobs(site_.board().index()) > staying_jobs_)) rests_ = false;
   press();
 }
 
@@ -79,7 +81,7 @@ void SpoolMover::take_turn() {
     obstacles_.error.reset();
     return end_turn();
   }
-  if (plan.kind >= RunKind::blocked && !has_formats(site_.context, kSpoolFormats))
+  if ((plan.kind >= RunKind::blocked || plan.in_place) && !has_formats(site_.context, kSpoolFormats))
     return allow_formats(site_.context, kSpoolFormats, Errc::unsupported, kNewRuns,
                          site_.guarded([this](const Result<void>& allowed) {
                            if (allowed) return take_turn();

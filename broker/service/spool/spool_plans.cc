@@ -58,7 +58,12 @@ MovePlan SpoolMover::next_plan() {
   if (MovePlan rescue = plan_rescue(); !rescue.empty()) plan = std::move(rescue);
   if (site_.context.shard->disk_full()) {
     obstacles_.disk_full = !plan.empty();
-    return {};
+    staying_jobs_ = resting_jobs(site_.board().index());
+    if (!due_jobs_wait_ || !has_level_ || spare_small_runs() == 0) return {};
+    plan = plan_return();
+    plan.in_place = true;
+    plan.spare_runs = spare_small_runs();
+    return plan;
   }
   if (!plan.empty()) plan = within_limits(std::move(plan));
   if (plan.empty()) plan = plan_joining();

@@ -39,7 +39,7 @@ OpenJob SpoolSite::opened(const SpooledJob& job, const SpoolRun& run) const {
           .time_ms = now.due_ms,
           .place = job.place,
           .key = state().rules.per_key != 0 && job.record.key ? job_key_of(*job.record.key) : 0,
-          .reason = job_reason(job.reason)};
+          .reason = job_reason(now.reason)};
 }
 
 SharedBytes SpoolSite::batch_of(const RecordView& record, LeaderEpoch epoch) const {

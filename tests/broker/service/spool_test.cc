@@ -239,6 +239,30 @@ TEST_F(QueueSpool, AFullDiskRefusesMovesButNoPurge) {
   EXPECT_EQ(applied().runs.waiting_jobs(), 39U);
 }
 
+TEST_F(QueueSpool, DueJobsGoOnWhileTheDiskAndTheOpenJobsAreFull) {
+  options.queues.most_open_jobs = 20;
+  options.queues.least_open_jobs = 2;
+  begin({.backoff = {1min}});
+  publish_delayed(40, 1h);
+  alter({.paused = true});
+  publish_delayed(30, 100h);
+  store.set_capacity(store.used_bytes() + 250'000);
+  run_until([this] { return shard().disk_full(); });
+  alter({.backoff = {1min}});
+  run();
+  ASSERT_EQ(figures().open_jobs(), 20U);
+  skip(1h);
+  EXPECT_EQ(sorted(work_for(10s, JobOutcome::retry)), offsets(0, 40));
+  skip(2min);
+  EXPECT_EQ(sorted(work_for(10s, JobOutcome::reject)), offsets(0, 40));
+  ASSERT_TRUE(shard().disk_full());
+  store.set_capacity(1U << 30);
+  restart();
+  EXPECT_EQ(std::pair(look_up(7).state, look_up(7).attempts), std::pair(JobState::dead, 2U));
+  EXPECT_EQ(redrive({dead}), "40");
+  EXPECT_EQ(sorted(work_for(5s)), offsets(0, 40));
+}
+
 TEST_F(QueueSpool, AFullSpoolDrainsAlthoughTheOpenJobsAreFullToo) {
   constexpr std::size_t kLimit = 5U << 20;
   options.queues.spool = {.move_at_jobs = 1};

@@ -185,7 +185,10 @@ AppliedQueue Witness::facts_of(const Replica& replica, const QueueState& state) 
                             is_dead(at->kind)              ? JobState::dead
                             : at->kind == RunKind::blocked ? JobState::blocked
                                                            : JobState::waiting,
-                            at->kind == RunKind::redriven ? 0 : copy.attempts, run});
+                            at->kind == RunKind::redriven ? 0
+                            : at->amended                 ? at->attempts
+                                                          : copy.attempts,
+                            run});
     }
   return facts;
 }
