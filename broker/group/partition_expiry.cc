@@ -14,6 +14,13 @@ constexpr std::size_t kPartitionsATurn = 64;
 /// Some applications take a new producer id for each transaction. A late marker or batch does not travel for so long.
 constexpr std::int64_t kKeptAfterMarkerMs = 3'600'000;
 
+std::optional<Offset> last_cut_up_to(std::span<const RetentionSegment> segments, Offset most) {
+  std::optional<Offset> cut;
+  for (const RetentionSegment& segment : segments)
+    if (segment.next <= most) cut = segment.next;
+  return cut;
+}
+
 /// Asks the queues to free the records below `wanted`. Returns the first one that they still need.
 std::optional<Offset> ask_queues_to_free(const GroupShared& group, Partition& partition, Offset wanted) {
   const std::optional<Offset> held = group.queues->holds_from(partition.state.id());
@@ -31,10 +38,21 @@ std::optional<Offset> cut_beside_queues(const GroupShared& group, Partition& par
   if (!held) return wanted;
   Offset most = retention_cut(partition.state.settings(), segments, std::nullopt).value_or(Offset(0));
   if (announced < most) most = group.queues->first_job_for_spool(partition.state.id(), {announced, most});
-  std::optional<Offset> cut;
-  for (const RetentionSegment& segment : segments)
-    if (segment.next <= std::max(*held, most)) cut = segment.next;
-  return cut;
+  return last_cut_up_to(segments, std::max(*held, most));
+}
+
+/// Unread records may be delayed jobs, which must outlive retention. So the cut waits until the queues have read them.
+/// `retention.bytes` waits for one check only. The last check has `announced` its cut to the queues.
+std::optional<Offset> cut_of_read_records(const GroupShared& group, Partition& partition,
+                                          std::span<const RetentionSegment> segments, Offset wanted, Offset announced) {
+  Offset most = wanted;
+  for (const QueueState* const queue : group.queues->in(partition.state.id())) most = std::min(most, queue->next);
+  if (most == wanted) return wanted;
+  partition.doomed_below = wanted;
+  partition.expired_below = std::max(partition.expired_below, wanted);
+  group.context.observer.queues_changed(group.id, partition.state.id());
+  const Offset by_size = retention_cut(partition.state.settings(), segments, std::nullopt).value_or(Offset(0));
+  return last_cut_up_to(segments, std::max(most, std::min({announced, by_size, wanted})));
 }
 
 }  // namespace
@@ -52,6 +70,7 @@ void PartitionMachine::enforce_retention(bool clock_trusted) {
   for (auto& [id, partition] : group_.partitions) {
     const TopicSettings& settings = partition->state.settings();
     const Offset announced = std::exchange(partition->expired_below, Offset(0));
+    partition->doomed_below = Offset(0);
     // Each replica compacts on its own, but only the leader can move jobs out of the way.
     if (partition->log && settings.compacts()) ask_queues_to_free(group_, *partition, partition->log->sealed_end());
     if (partition->memory || !settings.deletes() || (settings.retention_ms < 0 && settings.retention_bytes < 0))
@@ -62,6 +81,7 @@ void PartitionMachine::enforce_retention(bool clock_trusted) {
     auto cut = retention_cut(settings, segments, time);
     if (time && settings.retention_ms >= 0) cut = std::max(cut, cut_stamped_ahead(*partition, segments));
     if (cut) cut = cut_beside_queues(group_, *partition, segments, *cut, announced);
+    if (cut) cut = cut_of_read_records(group_, *partition, segments, *cut, announced);
     if (!cut || *cut <= partition->state.start_offset()) continue;
     appends_.submit(AdvanceStartCommand{id, *cut}, [this, where = id, to = *cut](const Result<std::uint64_t>& done) {
       if (done) log_info("{}: retention moved its start to {}", group_.context.observer.text_of(where), to.value);
@@ -85,10 +105,7 @@ std::optional<Offset> PartitionMachine::cut_stamped_ahead(const Partition& parti
   if (std::chrono::duration_cast<Millis>(now - seen.seen).count() <= partition.state.settings().retention_ms)
     return std::nullopt;
   stamped_ahead_.erase(id);
-  std::optional<Offset> cut;
-  for (const RetentionSegment& segment : segments)
-    if (segment.next <= seen.end) cut = segment.next;
-  return cut;
+  return last_cut_up_to(segments, seen.end);
 }
 
 void PartitionMachine::expire_producers(std::int64_t max_idle_ms) {

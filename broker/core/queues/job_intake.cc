@@ -103,6 +103,10 @@ void JobIntake::add(std::span<const RecordView> records, Offset end) {
 
 bool JobIntake::add_record(const RecordView& record, std::int64_t since_ms) {
   const std::optional<std::int64_t> due_ms = record.header_count == 0 ? 0 : due_time_of(record);
+  if (record.offset < doomed_below_ && due_ms <= now_.wall_ms) {
+    ++skipped_;
+    return true;
+  }
   const std::uint64_t key = board_.state().rules.per_key != 0 && record.key ? job_key_of(*record.key) : 0;
   const bool is_plain = key == 0 && due_ms && *due_ms <= now_.wall_ms;
   if (is_plain && plain_.to == record.offset && plain_.from < plain_.to && open_jobs() < most_open_) {

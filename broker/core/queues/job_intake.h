@@ -35,8 +35,13 @@ class JobIntake {
   /// The workers could use `wanted` ready jobs.
   JobIntake(JobBoard& board, JobLeases& leases, const QueueOptions& options, std::uint64_t wanted, const JobTime& now);
 
+  /// Retention is about to delete the records below this offset. Only those that are not due yet become open jobs.
+  void keep_only_delayed_below(Offset offset) { doomed_below_ = offset; }
+  /// The number of the others. The caller counts them as lost.
+  std::uint64_t skipped() const { return skipped_; }
+
   Offset next() const { return next_; }
-  bool has_enough() const { return board_.index().fresh_jobs + size_of(plain_) >= wanted_; }
+  bool has_enough() const { return next_ >= doomed_below_ && board_.index().fresh_jobs + size_of(plain_) >= wanted_; }
   bool has_jobs_to_take() const {
     return plain_.from < plain_.to || !board_.index().fresh.empty() || !board_.index().blocked.empty();
   }
@@ -59,6 +64,8 @@ class JobIntake {
   const std::uint64_t wanted_;
   const JobTime now_;
   Offset next_;
+  Offset doomed_below_{0};
+  std::uint64_t skipped_ = 0;
   OffsetRange plain_;  ///< collected, and not on the board yet
   std::int64_t plain_since_ms_ = 0;
   std::uint64_t most_open_ = 0;  ///< the plain range may grow until so many jobs are open

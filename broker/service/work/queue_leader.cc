@@ -89,6 +89,7 @@ void QueueLeader::wake() {
 
 void QueueLeader::follow_applied() {
   if (applied_->rules.isolation != state().rules.isolation) records_->clear();
+  doomed_below_ = Offset(0);
   board_.set_rules(applied_->rules);
   if (const Offset expired = partition().expired_below; expired > partition().state.start_offset())
     spool_->free_below(expired);
@@ -100,14 +101,17 @@ void QueueLeader::review(std::optional<std::size_t> idle_workers) {
   if (replica() == nullptr || shard_.context.draining) return;
   const JobTime time = now();
   catch_up(time);
+  give_way_to_retention(time);
   const JobIndex& index = board_.index();
   // The next read overlaps with the work on the last one.
   const std::uint64_t most = may_read_ahead(board_) ? UINT64_MAX : options().least_open_jobs;
   const std::uint64_t wanted = idle_workers                        ? std::min(2 * last_wanted_ + *idle_workers, most)
                                : index.count(JobState::ready) == 0 ? 1
                                                                    : 0;
-  if (read(wanted, JobRecords::Load::much, time) && state().next < end()) wake();
-  if (!idle_workers && !is_loading() && (index.fresh_jobs != 0 || state().next >= end())) records_->clear();
+  if (read(wanted, JobRecords::Load::much, time) && (state().next < end() || doomed_below_ != Offset(0))) wake();
+  if (!idle_workers && !is_loading() && state().next >= doomed_below_ &&
+      (index.fresh_jobs != 0 || state().next >= end()))
+    records_->clear();
   if (state().next >= end())
     unread_since_ms_.reset();
   else if (!unread_since_ms_)
@@ -169,12 +173,42 @@ void QueueLeader::drop_lost_jobs(const JobTime& time) {
            start.value);
 }
 
-void QueueLeader::count_removed(std::uint64_t jobs, Offset last, const JobTime& time) {
+void QueueLeader::count_removed(std::uint64_t jobs, Offset last, std::string_view cause, const JobTime& time) {
   board_.count_lost(jobs, last, time.wall_ms);
   if (jobs == 0 || !shard_.loss_lines.take(shard_.context.clock.steady())) return;
   const TopicInfo* const topic = shard_.context.view.find(state().partition.topic);
-  log_warn("queue '{}' has lost {} jobs: compaction or damage removed their records from partition {} of topic '{}'",
-           state().name, jobs, state().partition.index.value, topic ? topic->name : state().partition.topic.hex());
+  log_warn("queue '{}' has lost {} jobs: {} removed their records from partition {} of topic '{}'", state().name, jobs,
+           cause, state().partition.index.value, topic ? topic->name : state().partition.topic.hex());
+}
+
+void QueueLeader::save_delayed_jobs() {
+  if (state().next < partition().doomed_below) doomed_below_ = partition().doomed_below;
+}
+
+/// Retention waits for the reader. So this gives up what would stop the reader, and what retention would delete anyway.
+void QueueLeader::give_way_to_retention(const JobTime& time) {
+  if (doomed_below_ == Offset(0)) return;
+  doomed_below_ = std::min(doomed_below_, partition().doomed_below);
+  const Offset next = state().next;
+  const auto& error = records_->error(false);
+  if (next < doomed_below_ && (partition().failed || (error && error->code == Errc::corrupt))) {
+    board_.set_next(doomed_below_);
+    count_removed(size_of({next, doomed_below_}), next, "retention", time);
+  }
+  if (state().next >= doomed_below_) {
+    if (!board_.index().delayed.empty()) spool_->free_below(partition().expired_below);
+    doomed_below_ = Offset(0);
+    return;
+  }
+  if (room() != 0) return;
+  std::uint64_t lost = 0;
+  const auto& fresh = board_.index().fresh;
+  std::size_t changes = 0;
+  for (auto at = fresh.begin(); at != fresh.end() && changes < kJobChangesAStep; ++changes) {
+    const auto& [from, range] = *board_.jobs().from(*at++);
+    if (range.job.attempts == 0 && !range.job.is_spooled()) lost += board_.erase({from, range.to});
+  }
+  count_removed(lost, next.plus(-1), "retention", time);
 }
 
 bool QueueLeader::may_wake(const DueOrder& job) const { return state().rules.per_key == 0 || spool_->may_wake(job); }
@@ -201,8 +235,9 @@ void QueueLeader::read_past(Offset offset) {
 
 bool QueueLeader::may_read(std::uint64_t wanted) {
   waits_for_room_ = false;
-  if ((state().rules.paused && !read_past_) || board_.index().fresh_jobs >= wanted || state().next >= end())
-    return false;
+  const bool is_doomed = state().next < doomed_below_;
+  const bool is_wanted = (!state().rules.paused || read_past_) && board_.index().fresh_jobs < wanted;
+  if ((!is_wanted && !is_doomed) || state().next >= end()) return false;
   waits_for_room_ = room() == 0;
   if (waits_for_room_) spool_->press();
   if (log_->is_behind() && !std::exchange(waits_for_log_, true))
@@ -212,7 +247,7 @@ bool QueueLeader::may_read(std::uint64_t wanted) {
       leader->waits_for_log_ = false;
       leader->wake();
     });
-  return !waits_for_room_ && !waits_for_log_ && !spool_->is_behind();
+  return (!waits_for_room_ || is_doomed) && !waits_for_log_ && !spool_->is_behind();
 }
 
 /// One step. Returns whether it got on.
@@ -224,7 +259,8 @@ bool QueueLeader::read(std::uint64_t wanted, JobRecords::Load load, const JobTim
   if (read_past_) wanted = board_.index().fresh_jobs + size_of({first, *read_past_}) + 1;
   if (!may_read(wanted)) return false;
   JobIntake intake(board_, leases_, options(), wanted, time);
-  const Offset until = end();
+  intake.keep_only_delayed_below(doomed_below_);
+  const Offset until = first < doomed_below_ ? std::min(doomed_below_, end()) : end();
   std::uint64_t gaps = 0;
   Offset last_gap;
   for (std::size_t bytes = 0; bytes <= 2 * options().read_bytes && intake.next() < until && !intake.is_over();) {
@@ -241,10 +277,11 @@ bool QueueLeader::read(std::uint64_t wanted, JobRecords::Load load, const JobTim
       gaps += missing;
       last_gap = from;
     }
-    if (!intake.has_jobs_to_take()) records_->passed(intake.next());
+    if (!intake.has_jobs_to_take() || first < doomed_below_) records_->passed(intake.next());
   }
   intake.finish();
-  count_removed(gaps, last_gap, time);
+  count_removed(gaps, last_gap, "compaction or damage", time);
+  count_removed(intake.skipped(), first, "retention", time);
   log_->may_cut();
   read_to_ = state().next;
   if (read_to_ != first) unread_since_ms_.reset();

@@ -9,6 +9,7 @@
 #include <deque>
 #include <memory>
 #include <span>
+#include <string_view>
 #include <vector>
 
 #include "broker/core/queues/job_leases.h"
@@ -61,6 +62,8 @@ class QueueLeader final : public SpoolHost, public std::enable_shared_from_this<
   Spool& spool() { return *spool_; }
   /// Takes the applied rules, and answers retention.
   void follow_applied();
+  /// Reads the records that retention is about to delete, also without workers, and keeps the delayed jobs among them.
+  void save_delayed_jobs();
   /// `idle_workers`: nullopt if the queue has no worker here.
   void review(std::optional<std::size_t> idle_workers);
   /// replica() is not null.
@@ -94,7 +97,8 @@ class QueueLeader final : public SpoolHost, public std::enable_shared_from_this<
   Offset end() const;
   void catch_up(const JobTime& time);
   void drop_lost_jobs(const JobTime& time);
-  void count_removed(std::uint64_t jobs, Offset last, const JobTime& time);
+  void give_way_to_retention(const JobTime& time);
+  void count_removed(std::uint64_t jobs, Offset last, std::string_view cause, const JobTime& time);
   bool wake_next(const JobTime& time);
   bool may_wake(const DueOrder& job) const;
   bool may_read(std::uint64_t wanted);
@@ -121,7 +125,8 @@ class QueueLeader final : public SpoolHost, public std::enable_shared_from_this<
   std::size_t unsent_bytes_ = 0;   ///< this leader's part of the shard's
   Offset lost_below_{0};           ///< the partition's start at the last look
   std::optional<Offset> read_past_;
-  Offset read_to_;  ///< `next` at the last look
+  Offset doomed_below_{0};  ///< see save_delayed_jobs()
+  Offset read_to_;          ///< `next` at the last look
   std::optional<std::int64_t> unread_since_ms_;
   Clock::TimerId timer_ = 0;
   SteadyTime timer_at_{0};

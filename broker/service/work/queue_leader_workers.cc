@@ -122,7 +122,7 @@ bool QueueLeader::take_stored(Taking& taking, OffsetRange& wanted, const OpenJob
   // Compaction or damage has removed these records.
   const Offset most = std::min(board_.jobs().from(next)->second.to, batch->part.range.to);
   while (next < most && !has_record()) next = next.next();
-  count_removed(board_.erase({wanted.from, next}), next.plus(-1), taking.time);
+  count_removed(board_.erase({wanted.from, next}), next.plus(-1), "compaction or damage", taking.time);
   return true;
 }
 

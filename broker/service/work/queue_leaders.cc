@@ -51,7 +51,8 @@ void QueueLeaders::follow_changes() {
     if (!partition)
       for (const auto& [index, queue] : queues.all()) lead(*replica, queue);
     else if (!only)
-      for (const QueueState* const queue : queues.in(*partition)) lead(*replica, queues.all().at(queue->attached));
+      for (const QueueState* const queue : queues.in(*partition))
+        lead(*replica, queues.all().at(queue->attached), true);
     else if (const QueueState* const queue = queues.find(*partition, *only))
       lead(*replica, queues.all().at(queue->attached));
   }
@@ -69,7 +70,7 @@ void QueueLeaders::remove_ended(const std::optional<PartitionId>& partition, std
   }
 }
 
-void QueueLeaders::lead(Replica& replica, const std::shared_ptr<QueueState>& applied) {
+void QueueLeaders::lead(Replica& replica, const std::shared_ptr<QueueState>& applied, bool for_retention) {
   if (replica.find(applied->partition) == nullptr) return;
   QueueLeader*& leader = leaders_[{applied->partition, applied->id}];
   if (leader == nullptr) {
@@ -78,6 +79,7 @@ void QueueLeaders::lead(Replica& replica, const std::shared_ptr<QueueState>& app
     desk_of(applied->id).add(std::move(made));
   }
   leader->follow_applied();
+  if (for_retention) leader->save_delayed_jobs();
 }
 
 // ---- Reviews ----

@@ -48,7 +48,7 @@ class QueueLeaders {
   QueueDesk& desk_of(QueueId queue) { return desks_.try_emplace(queue, context_, call_).first->second; }
   void follow_changes();
   void remove_ended(const std::optional<PartitionId>& partition, std::optional<QueueId> only);
-  void lead(Replica& replica, const std::shared_ptr<QueueState>& applied);
+  void lead(Replica& replica, const std::shared_ptr<QueueState>& applied, bool for_retention = false);
   void step_soon();
   void step();
 

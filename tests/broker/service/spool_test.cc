@@ -125,6 +125,37 @@ TEST_F(QueueSpool, AForgottenQueueWithoutKeepFillsNoDisk) {
   EXPECT_EQ(sorted(work_for(1s)), offsets(0, 20));
 }
 
+TEST_F(QueueSpool, UnreadDelayedJobsOutliveRetentionWithoutWorkers) {
+  options.queues.most_open_jobs = 20;
+  begin_with_retention({}, 1s);
+  publish_delayed(500, [](std::int64_t job) { return job % 100 == 99 ? 72h : 0h; });
+  run(130s);
+  EXPECT_EQ(topic_start(), 500);
+  EXPECT_EQ(jobs(), "5 waiting, 495 lost");
+  skip(72h);
+  EXPECT_EQ(sorted(work_for(2s)), (Offsets{99, 199, 299, 399, 499}));
+}
+
+TEST_F(QueueSpool, UnreadDelayedJobsOfAPausedQueueOutliveRetentionByBytes) {
+  TopicSettings settings;
+  settings.retention_bytes = 20'000;
+  settings.segment_bytes = 16U << 10;
+  begin({.keep = true, .paused = true}, 1, settings);
+  publish_delayed(1000, [](std::int64_t job) { return job == 50 ? 72h : 0h; });
+  run(130s);
+  EXPECT_GT(topic_start(), 50);
+  EXPECT_EQ(look_up(50).state, JobState::waiting);
+  EXPECT_EQ(figures().lost_total() + figures().ready(), 999U);
+}
+
+TEST_F(QueueSpool, NoJobIsGivenUpWhileAnotherQueueKeepsItsRecord) {
+  begin_with_retention({}, 1s);
+  submit(AttachQueueCommand{partition(), QueueId(78), "other", {.keep = true}});
+  publish_delayed(500, 0s);
+  run(130s);
+  EXPECT_EQ(jobs(), "500 ready");
+}
+
 TEST_F(QueueSpool, ATrimSparesIt) {
   begin();
   publish_delayed(20, 5s);

@@ -268,7 +268,8 @@ TEST_F(WorkFailures, WithoutKeepUnreadJobsAreLostAndCounted) {
 
 TEST_F(WorkFailures, RetentionByBytesWins) {
   begin_with_retention({.keep = true}, 20'000);
-  EXPECT_EQ(start_after(130s), 4);
+  EXPECT_EQ(start_after(80s), 3) << "job 3 is unread, so the queue gets one check to see whether it is delayed";
+  EXPECT_EQ(start_after(60s), 4);
   restart();
   EXPECT_EQ(jobs(), "2 ready, 4 lost");
 }

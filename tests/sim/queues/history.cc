@@ -80,7 +80,7 @@ void History::applied(AppliedQueue state, WallTime now) {
 void History::check_retention(Offset start) const {
   if (start <= around_.log.trimmed_to || around_.log.limits_bytes || steps_ == 0) return;
   around_.count("cuts by retention");
-  if (state_.rules.keep && state_.next < start) violate("early retention", state_.next, "is unread");
+  if (state_.next < start) violate("early retention", state_.next, "is unread");
   for (const PlacedJob& job : state_.jobs)
     if (job.offset >= state_.start && job.offset < start && job.place == PlacedJob::Place::open &&
         (state_.rules.keep || jobs_.at(job.offset).untouched_in_step < steps_))
@@ -158,7 +158,14 @@ std::optional<History::Exits> History::leave(Job& job) {
                    (alive && is_ordered(Order::Verb::purge, offset, false, now_, now_));
   exits[kExpired] = dead && !state_.rules.keep && around_.log.retention &&
                     now_ + std::chrono::abs(around_.wrong_clock.skew) >= job.alive_at + *around_.log.retention;
-  exits[kLost] = compacted || (in_log && offset < state_.start);
+  // The leader gives up jobs just before retention takes them, but none that is delayed or has failed.
+  const TrueRecord& record = around_.log.records.at(offset);
+  const WallTime latest = now_ + std::chrono::abs(around_.wrong_clock.skew);
+  const bool has_expired =
+      !state_.rules.keep && around_.log.retention && latest >= record.written + *around_.log.retention;
+  const bool is_doomed = (has_expired || around_.log.limits_bytes) && job.is.attempts <= (runs ? 1U : 0U) &&
+                         (record.due <= latest || !job.leases.empty());
+  exits[kLost] = compacted || (in_log && (offset < state_.start || is_doomed));
   if (exits.none()) violate("vanished job", offset, "has left without a cause");
   if (compacted && !runs && exits.count() == 1) around_.count("compacted jobs");
   if (runs) end_lease(job, std::nullopt);
