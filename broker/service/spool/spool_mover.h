@@ -63,6 +63,7 @@ class SpoolMover {
   std::size_t spare_runs() const;
   std::size_t spare_small_runs() const;
   std::uint64_t live_bytes() const;
+  bool has_room_for_places() const;
   bool is_mostly_garbage(std::uint64_t bytes) const;
   /// Jobs that are due by then would come back at once.
   std::int64_t soon_ms() const { return site_.now_ms() + 2 * site_.options().open_ahead.count(); }

@@ -170,15 +170,17 @@ MovePlan SpoolMover::plan_resting() {
 }
 
 /// Without `keep`, ready jobs that have run or waited move too, so that a queue without workers holds no log. One of them
-/// stays open, so that the leader does not read on.
+/// stays open, so that the leader does not read on. A waiting job in a key's line stays open too, and only its record moves.
 MovePlan SpoolMover::plan_for_retention() const {
   const std::int64_t soon = soon_ms();
   const std::size_t most = most_jobs();
   const bool keeps = site_.state().keeps();
-  MovePlan plan;
+  MovePlan plan, lined;
   for (const auto& [first, range] : site_.board().jobs().ranges()) {
     const OpenJob& job = range.job;
     if (first >= free_below_) break;
+    if (job.line != 0 && job.state == JobState::waiting && job.time_ms > soon && !job.is_spooled())
+      add_range(lined, first, free_below_, most);
     if (!site_.state().holds_log(job) || job.line != 0 || job.state == JobState::running) continue;
     const bool is_ready = job.state == JobState::ready;
     if (is_ready ? keeps : job.state == JobState::waiting && job.time_ms <= soon) continue;
@@ -187,6 +189,7 @@ MovePlan SpoolMover::plan_for_retention() const {
       return {.jobs = std::move(one.jobs)};
     if (!add_range(plan, first, free_below_, most)) break;
   }
+  if (plan.empty() && has_room_for_places()) return {.jobs = std::move(lined.jobs)};
   return plan;
 }
 
@@ -216,9 +219,7 @@ MovePlan SpoolMover::plan_rescue() const {
     const bool rests = job.state == JobState::dead || (job.state == JobState::waiting && job.time_ms > soon);
     if (rests && site_.state().holds_log(job) && !add_range(job.line == 0 ? resting : lined, first, below, most)) break;
   }
-  // The limit of the runs does not count open jobs.
-  if (!resting.empty() || std::cmp_greater_equal(live_bytes(), site_.partition().settings().retention_bytes))
-    return resting;
+  if (!resting.empty() || !has_room_for_places()) return resting;
   return {.jobs = std::move(lined.jobs)};
 }
 
@@ -227,6 +228,12 @@ MovePlan SpoolMover::plan_rescue() const {
 std::uint64_t SpoolMover::live_bytes() const {
   const std::uint64_t open_job_bytes = placed_jobs_ == 0 ? 0 : placed_bytes_ / placed_jobs_;
   return site_.state().runs.bytes() + site_.board().index().places.size() * open_job_bytes;
+}
+
+/// The limit of the runs does not count open jobs, so this one does.
+bool SpoolMover::has_room_for_places() const {
+  const std::int64_t limit = site_.partition().settings().retention_bytes;
+  return limit < 0 || std::cmp_less(live_bytes(), limit);
 }
 
 bool SpoolMover::is_mostly_garbage(std::uint64_t bytes) const {

@@ -14,11 +14,13 @@ struct SpooledKeys : testing::Test, SpoolMachine {
     publish_delayed(count, 0s);
     ASSERT_EQ(work_for(3s, JobOutcome::retry), offsets(0, keys));
   }
-  void expect_in_order(Offsets taken, std::int64_t count, std::int64_t keys) {
-    Offsets expected = offsets(0, count);
-    for (Offsets* const list : {&taken, &expected})
-      std::ranges::stable_sort(*list, {}, [keys](std::int64_t job) { return job % keys; });
-    EXPECT_EQ(taken, expected);
+  void expect_in_order(const Offsets& taken, std::int64_t count, std::int64_t keys) {
+    const auto by_key = [keys](const Offsets& jobs) {
+      std::vector<Offsets> lines(static_cast<std::size_t>(keys));
+      for (const std::int64_t job : jobs) lines[static_cast<std::size_t>(job % keys)].push_back(job);
+      return lines;
+    };
+    EXPECT_EQ(by_key(taken), by_key(offsets(0, count)));
   }
 };
 
@@ -72,6 +74,17 @@ TEST_F(SpooledKeys, TheyLeaveRunsToOthersAndDrainAtThatLimit) {
   EXPECT_TRUE(figures().at_run_limit() && figures().at_open_limit());
   skip(2h);
   expect_in_order(work_for(20s), 600, 3);
+}
+
+TEST_F(SpooledKeys, ARetryThatBlocksItsKeyKeepsNoLog) {
+  TopicSettings settings;
+  settings.retention_ms = 1000;
+  begin({.backoff = {1h}, .per_key = 1}, 1, settings);
+  publish_delayed(1, 0s);
+  work_for(130s, JobOutcome::retry);
+  EXPECT_EQ(replica().find(partition())->state.start_offset(), Offset(1));
+  skip(2h);
+  EXPECT_EQ(work_for(2s), offsets(0, 1));
 }
 
 TEST_F(SpooledKeys, TheyWaitForTheLevel) {
