@@ -1,6 +1,7 @@
 // Puts load on the queue that jobs.h was linked with, and prints one number. A damaged or repeated job ends the run with status 1.
 //
 //   --mode drain   publishes --jobs, and then starts the workers. It prints the jobs a second, after the first fifth.
+//   --mode take    publishes nothing, and ends when the workers have taken at least --jobs of any content.
 //   --mode idle    publishes each job when the workers are idle. It prints the median µs from publish to a worker.
 //   --mode delay   publishes jobs that are due at random times within --spread-ms, from --delay-ms on. It has no workers.
 //   --mode due     does the same with workers. It prints the p99 of the ms by which the jobs are late.
@@ -44,6 +45,15 @@ class JobLoad {
     std::ranges::sort(waits_ns_);
     const std::uint64_t warm = jobs_ / 5;
     return static_cast<double>(jobs_ - warm) * 1e9 / static_cast<double>(waits_ns_.back() - waits_ns_[warm]);
+  }
+
+  double take() {
+    for (std::uint64_t left = given_.number("workers", 1); left > 0; --left)
+      queue_->work([this](std::string_view) {
+        if (++arrived_ == jobs_) steps_.release();
+      });
+    await_workers();
+    return static_cast<double>(jobs_);
   }
 
   double idle() {
@@ -123,12 +133,13 @@ class JobLoad {
 int main(int argc, char** argv) {
   const sluice::bench::Arguments given(
       argc, argv,
-      "--port P --mode drain|idle|delay|due [--topic T] [--jobs N] [--size BYTES] [--workers N] [--keys N] "
+      "--port P --mode drain|take|idle|delay|due [--topic T] [--jobs N] [--size BYTES] [--workers N] [--keys N] "
       "[--delay-ms N] [--spread-ms N]",
       {"port", "mode", "topic", "jobs", "size", "workers", "keys", "delay-ms", "spread-ms"});
   sluice::bench::JobLoad load(given);
   const std::string mode = given.text("mode", "drain");
   const double figure = mode == "idle"    ? load.idle()
+                        : mode == "take"  ? load.take()
                         : mode == "delay" ? load.delay()
                         : mode == "due"   ? load.due()
                                           : load.drain();

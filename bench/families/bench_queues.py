@@ -8,6 +8,8 @@ import subprocess
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
+import confluent_kafka
+
 import bench_java
 import bench_kafka
 import bench_load
@@ -20,6 +22,7 @@ from bench_figures import Figure, Table
 WORKERS, JOBS, IDLE_JOBS, KEYS, JAVA_S = 32, 50_000, 500, 10_000, 5
 WARM_RECORDS, RECORDS, RECORDS_OF_WORKERS = 1_000_000, 2_000_000, 1_000_000
 WAITING, DUE_JOBS, DAY_MS = 10_000_000, 20_000, 86_400_000
+BLOCKED, JOBS_A_BATCH, FEW_PARTITIONS, MANY_PARTITIONS = 1_000_000, 8000, 3, 30
 
 
 def load(program: str, port: int, topic: str, mode: str, **options: int) -> float:
@@ -113,6 +116,39 @@ def beside_waiting_jobs(are_jobs: bool) -> Beside:
         return Beside(rate, late_ms, memory_mib, bench_load.resident_mib(broker))
 
 
+def publish_batches(broker: Any, topic: str, batches: int, partitions: int = 1, key: bytes | None = None) -> None:
+    producer = confluent_kafka.Producer(clients.common(broker) | {"compression.type": "lz4", "linger.ms": 10_000})
+    producer.list_topics(topic, 60)  # otherwise the first batch is sent in pieces
+    for batch in range(batches):
+        for nth in range(JOBS_A_BATCH):
+            producer.produce(topic, b"%100d" % nth, key, batch % partitions)
+        assert producer.flush(60) == 0
+
+
+def jobs_that_are(state: str, broker: Any) -> int:
+    return int(json.loads(sluice(broker, "queue", "describe", "jobs", "--output", "json"))[state])
+
+
+def beside_blocked_jobs(are_jobs: bool) -> tuple[float, float]:
+    """Returns the rate of the other keys, and the resident MiB. `are_jobs` is as in beside_waiting_jobs()."""
+    with broker_with(jobs=["per_key=1", "backoff=1d"]) as broker:
+        sluice(broker, "topic", "create", "plain")
+        publish_batches(broker, "jobs" if are_jobs else "plain", BLOCKED // JOBS_A_BATCH, key=b"large")
+        sluice(broker, "work", "jobs", "--queue", "jobs", "--until-empty", "--", "false")
+        assert jobs_that_are("blocked", broker) == (BLOCKED - 1) * are_jobs
+        return drain("bench_jobs", broker.native_port, "jobs", KEYS), bench_load.resident_mib(broker)
+
+
+def cpu_us_a_job(partitions: int) -> float:
+    """Eight workers take a backlog of large compressed batches."""
+    with broker_with() as broker:
+        sluice(broker, "topic", "create", "jobs", "--partitions", str(partitions))
+        publish_batches(broker, "jobs", MANY_PARTITIONS, partitions)
+        before = broker.cpu_seconds()
+        load("bench_jobs", broker.native_port, "jobs", "take", jobs=JOBS, workers=8)
+        return float(broker.cpu_seconds() - before) * 1e6 / jobs_that_are("done", broker)
+
+
 def run(options: argparse.Namespace) -> Table:
     figures: dict[str, Figure] = {}
 
@@ -139,6 +175,12 @@ def run(options: argparse.Namespace) -> Table:
         add("the server's CPU for a million of these", "s", "Kafka", 0.5, kafka.cpu_s, own.cpu_s)
         add("from publish to an idle worker, median", "µs", "RabbitMQ", 1, rabbit_us, latency_us)
         add(f"per_key=1 with {KEYS:,} keys", "jobs/s", "unordered", 0.7, unordered, ordered)
+        if not options.against:  # older releases stall in the first load, and need minutes for the second
+            (free_rate, free_mib), (blocked_rate, blocked_mib) = beside_blocked_jobs(False), beside_blocked_jobs(True)
+            add(f"the same beside {BLOCKED:,} blocked jobs of one key", "jobs/s", "none", 0.8, free_rate, blocked_rate)
+            add("more memory for these", "MiB", "", 128, 0, blocked_mib - free_mib)
+            add(f"CPU a job with {MANY_PARTITIONS} partitions", "µs", f"{FEW_PARTITIONS} partitions", 1.3,
+                cpu_us_a_job(FEW_PARTITIONS), cpu_us_a_job(MANY_PARTITIONS))
         none, many = beside_waiting_jobs(False), beside_waiting_jobs(True)
         add(f"{WAITING:,} waiting jobs: more memory", "MiB", "", 32, 0, many.memory_mib - none.memory_mib)
         add("the same after kill -9", "MiB", "", 32, 0, many.restarted_mib - none.restarted_mib)
