@@ -90,6 +90,7 @@ void answer(NativeCall& call, const Page& page, const std::vector<PartitionDescr
     for (const auto end = next + static_cast<std::ptrdiff_t>(topic.partitions); next != end; ++next) {
       if (next->error) {
         if (!to.has_error()) call.fill(*to.mutable_error(), *next->error);
+        to.set_missing_partitions(to.missing_partitions() + 1);
         continue;
       }
       records += static_cast<std::uint64_t>(next->high_watermark.value - next->log_start_offset.value);

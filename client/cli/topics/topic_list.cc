@@ -75,9 +75,9 @@ bool compacts_by_default(const Session& session, const Admin& admin, const List&
   return told && retention_of(*told).compacts;
 }
 
-/// A lower bound for a topic with partial figures. The broker reports only the first missing partition, and a damaged
-/// one can have a leader. Describing each topic would add many calls to an outage.
-std::uint64_t missing_partitions(const TopicInfo& topic) {
+/// For a topic with partial figures. Releases up to 0.3 don't count, so those without a leader are a lower bound there.
+std::uint64_t missing_partitions(const TopicInfo& topic, const TopicUsage& usage) {
+  if (usage.missing_partitions > 0) return usage.missing_partitions;
   const auto without_leader = std::ranges::count(topic.partitions, 0, &PartitionInfo::leader_node);
   return std::max<std::uint64_t>(1, static_cast<std::uint64_t>(without_leader));
 }
@@ -130,7 +130,7 @@ std::string list_json(const List& list) {
       one["bytes"] = usage->size_bytes;
       if (usage->newest_ms >= 0) one["newest_ms"] = usage->newest_ms;
       if (usage->error)
-        one.update({{"error", usage->error->message}, {"missing_partitions", missing_partitions(topic)}});
+        one.update({{"error", usage->error->message}, {"missing_partitions", missing_partitions(topic, *usage)}});
     }
     all.push_back(std::move(one));
   }
@@ -160,8 +160,8 @@ int list(Session& session, const ListOptions& given) {
   for (const auto& [topic, usage] : list)
     if (usage && usage->error)
       session.note(fmt::format("the figures of '{}' leave out at least {} of {}: {}", topic.name,
-                               count_text(missing_partitions(topic)), count_of(topic.partitions.size(), "partition"),
-                               usage->error->message));
+                               count_text(missing_partitions(topic, *usage)),
+                               count_of(topic.partitions.size(), "partition"), usage->error->message));
   if (given.output == "json") return session.print(list_json(list));
   if (!list.empty())
     return session.print(list_table(list, with_usage, compacts_by_default(session, admin, list), session.terminal));

@@ -134,8 +134,8 @@ struct AskingUsage : std::enable_shared_from_this<AskingUsage> {
       if (told.name() <= question->after() || told.name().size() > TopicPattern::kMostBytes)
         return done(make_error(ErrorCode::malformed, "TOPIC_USAGE_REPLY is out of order"));
       question->set_after(told.name());
-      topics.push_back(
-          {told.name(), told.records(), told.size_bytes(), told.newest_ms(), error_of(told), told.has_gaps()});
+      topics.push_back({told.name(), told.records(), told.size_bytes(), told.newest_ms(), error_of(told),
+                        told.has_gaps(), told.missing_partitions()});
     }
     if (reply.more() && reply.topics_size() != 0) return ask();
     done(std::move(topics));

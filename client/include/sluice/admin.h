@@ -63,9 +63,10 @@ struct TopicDescription {
 struct TopicUsage {
   std::string name = {};
   std::uint64_t records = 0, size_bytes = 0;
-  std::int64_t newest_ms = -1;      ///< roughly the time of the newest record, ms since 1970; -1 = there is none
-  std::optional<Error> error = {};  ///< the reason why a partition is missing in the figures
-  bool has_gaps = false;            ///< as in PartitionDescription; `records` is then an upper bound
+  std::int64_t newest_ms = -1;           ///< roughly the time of the newest record, ms since 1970; -1 = there is none
+  std::optional<Error> error = {};       ///< the reason why a partition is missing in the figures
+  bool has_gaps = false;                 ///< as in PartitionDescription; `records` is then an upper bound
+  std::uint32_t missing_partitions = 0;  ///< in the figures. Release 0.3 does not count them
 };
 /// The position whose offset is requested.
 struct OffsetQuery {

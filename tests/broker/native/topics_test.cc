@@ -124,6 +124,7 @@ TEST_F(NativeHandlersTest, TopicUsageAddsUpPartitions) {
   EXPECT_FALSE(reply.topics(0).has_error());
   EXPECT_EQ(reply.topics(1).newest_ms(), -1);
   EXPECT_EQ(reply.topics(1).error().code(), 400U);
+  EXPECT_EQ(reply.topics(1).missing_partitions(), 1U);
   EXPECT_FALSE(reply.more());
 
   asked.Clear();
