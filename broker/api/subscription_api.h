@@ -80,6 +80,7 @@ struct SubscribeRequest {
   CallerPtr caller = {};
   bool uncommitted = false;     ///< it also reads the records of open and aborted transactions
   bool watches_groups = false;  ///< it reads nothing, and only tells the Raft groups of its partitions
+  bool watches_starts = false;  ///< see SubscriptionSink::start_moved()
   std::string lineage = {};     ///< the broker sets it: the name of the queue group at all nodes
 };
 
@@ -136,6 +137,8 @@ class SubscriptionSink {
   virtual void sought(std::vector<SeekResult> results) = 0;
   /// With `watches_groups`: all groups so far. It is called at the start, and whenever there are more.
   virtual void found_groups(std::span<const RaftGroupId>) {}
+  /// With `watches_starts`: the partition begins later than at 0, or than the last call has said.
+  virtual void start_moved(std::uint32_t /*handle*/, Offset /*start*/, Offset /*high_watermark*/) {}
 
  protected:
   ~SubscriptionSink() = default;

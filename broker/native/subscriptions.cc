@@ -93,6 +93,7 @@ Result<SubscribeRequest> read_request(const native::pb::Subscribe& asked, std::s
     return fail(Errc::invalid_argument, fmt::format("SUBSCRIBE: queue_group has at most {} bytes", kMostGroupBytes));
   request.queue_group = asked.queue_group();
   request.watches_groups = asked.watches_groups();
+  request.watches_starts = asked.watches_starts() && request.queue_group.empty();
   request.uncommitted = asked.uncommitted();
   for (const std::uint32_t group : asked.raft_groups()) request.raft_groups.emplace_back(group);
   if (static_cast<std::size_t>(asked.patterns_size()) > most_patterns) {
@@ -230,6 +231,14 @@ class NativeSubscriptions::Entry final : public SubscriptionSink {
   void found_groups(std::span<const RaftGroupId> groups) override {
     native::pb::SubscriptionEvent event;
     for (const RaftGroupId group : groups) event.add_raft_groups(group.value);
+    tell(event);
+  }
+  void start_moved(std::uint32_t handle, Offset start, Offset high_watermark) override {
+    native::pb::SubscriptionEvent event;
+    auto& moved = *event.add_starts();
+    moved.set_handle(handle);
+    moved.set_offset(start.value);
+    moved.set_high_watermark(high_watermark.value);
     tell(event);
   }
   void reset(std::uint32_t handle, Offset from, Offset to, const std::optional<Error>& why) override {

@@ -25,7 +25,8 @@ void PartitionFeeds::ask(FeedQuestion question) {
   result.log_start_offset = state.start_offset();
   result.high_watermark = state.end_for(question.isolation);
   result.leader_epoch = local->epoch;
-  if (question.offset >= result.high_watermark && question.offset <= state.end_offset()) return wait(question);
+  if (question.offset >= result.high_watermark && question.offset <= state.end_offset())
+    return state.start_offset() > question.known_start ? answer(question, std::move(result)) : wait(question);
   // The replica refuses an offset that is not there, without reading.
   const bool is_there = question.offset >= state.start_offset() && question.offset < state.end_offset();
   const std::size_t unreserved = question.reserved ? 0 : question.max_bytes;

@@ -38,6 +38,7 @@ struct FeedQuestion {
   std::size_t max_bytes = 0;  ///< 0: the answer only says that there are records
   bool reserved = false;      ///< the subscriber has reserved these bytes; if not, only a few such reads run at a time
   Isolation isolation = Isolation::read_committed;
+  Offset known_start{INT64_MAX};  ///< a later start of the log is answered without waiting for records
 };
 
 struct FeedAnswer {
@@ -45,7 +46,7 @@ struct FeedAnswer {
   /// Also with offset_out_of_range. For a committed reader, the second is the last stable offset.
   Offset log_start_offset{-1}, high_watermark{-1};
   LeaderEpoch leader_epoch{-1};
-  std::vector<SharedBytes> batches = {};  ///< empty: there are records, but the question asked for no bytes
+  std::vector<SharedBytes> batches = {};  ///< empty: the question asked for no bytes, or only the start has moved
   Offset purged_below{0};
 };
 

@@ -71,6 +71,7 @@ class ActiveSubscription final : public std::enable_shared_from_this<ActiveSubsc
     bool memory = false;
     StartPosition from;
     Offset offset{-1};
+    Offset told_start{0};  ///< with `watches_starts`
     std::uint32_t generation = 0;
     std::uint32_t round = 0;   ///< of its last question
     std::size_t reserved = 0;  ///< of the credit and the shard's reads, for the question under way

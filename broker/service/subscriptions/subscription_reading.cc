@@ -55,7 +55,8 @@ void ActiveSubscription::ask(Cursor& cursor, std::size_t max_bytes) {
                               cursor.offset,
                               max_bytes,
                               reserved,
-                              isolation()};
+                              isolation(),
+                              request_.watches_starts ? cursor.told_start : Offset(INT64_MAX)};
   context_.post_to<PartitionFeeds>(context_.shard_of(cursor.group),
                                    [question](PartitionFeeds& owner) { owner.ask(question); });
 }
@@ -132,10 +133,15 @@ void ActiveSubscription::take_answer(std::uint32_t handle, std::uint32_t round, 
   const auto self = shared_from_this();
   cursor->asked = false;
   release(*cursor);
+  if (request_.watches_starts && !answer.error && answer.log_start_offset > cursor->told_start) {
+    cursor->told_start = answer.log_start_offset;
+    sink_->start_moved(handle, answer.log_start_offset, answer.high_watermark);
+    if (ended_) return;
+  }
   if (answer.error) {
     failed(*cursor, answer);
   } else if (answer.batches.empty()) {
-    become_hungry(*cursor);
+    cursor->offset < answer.high_watermark ? become_hungry(*cursor) : listen(*cursor);
   } else {
     consume(*cursor, std::move(answer));
   }

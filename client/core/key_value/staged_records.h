@@ -27,6 +27,7 @@ struct KeyedRecord {
 struct PartitionUpdate {
   bool whole = false;  ///< the partition has no other keys; the records are then ordered by key
   std::vector<KeyedRecord> records = {};
+  std::int64_t start = 0;  ///< retention or a trim has deleted the records below it
 };
 
 class StagedRecords {

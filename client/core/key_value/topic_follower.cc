@@ -87,6 +87,7 @@ void TopicFollower::open() {
   if (!core_.cluster.group_leaders().empty()) core_.cluster.follow_nodes();
   if (!*connected) return;
   pb::Subscribe subscribe;
+  subscribe.set_watches_starts(true);
   subscribe.set_credit_records(kViewCreditRecords);
   subscribe.set_credit_bytes(kViewCreditBytes);
   for (std::int32_t partition = 0; partition < partitions(); ++partition) {
@@ -149,6 +150,11 @@ void TopicFollower::event(const pb::SubscriptionEvent& told) {
     if (const auto found = partition_by_handle_.find(reset.handle()); found != partition_by_handle_.end())
       moved.push_back(found->second);
   for (const std::int32_t partition : moved) reload(partition);
+  for (const auto& start : told.starts())
+    if (const auto found = partition_by_handle_.find(start.handle()); found != partition_by_handle_.end()) {
+      cursor_of(found->second).start = start.offset();
+      show_if_true(found->second, start.high_watermark());
+    }
 }
 
 void TopicFollower::refused(const Error& error, const std::string&) {
@@ -231,7 +237,9 @@ void TopicFollower::show_if_true(std::int32_t partition, std::int64_t stable_off
   behind_.erase(partition);
   is_current_ = behind_.empty();
   if (behind_.empty()) pause_ = Nanos(0);
-  owner_.show(partition, staged_.take(partition));
+  PartitionUpdate update = staged_.take(partition);
+  update.start = cursor.start;
+  owner_.show(partition, std::move(update));
 }
 
 }  // namespace sluice

@@ -63,6 +63,7 @@ class TopicFollower final : public ClusterObserver,
     std::int64_t next = -1;   ///< to read; -1: the log's start
     std::int64_t shown = -1;  ///< see position()
     std::int64_t end = 0;     ///< the highest stable offset that a node has named
+    std::int64_t start = 0;   ///< of the log, as its leader has reported it
     std::int64_t damaged_at = -1;
     LeaderEpoch epoch{-1};
     PurgeWatch purges;

@@ -52,15 +52,19 @@ void KeyValue::Impl::report(std::vector<Watch> watches, ViewEntries::Changes cha
   });
 }
 
-void KeyValue::Impl::show(std::int32_t partition, PartitionUpdate update) {
-  const auto self = shared_from_this();
-  warn_of_misplaced_key(partition, update);
+void KeyValue::Impl::apply(std::int32_t partition, PartitionUpdate update) {
   ViewEntries::Changes changes;
   {
     const auto lock = locked();
     entries.apply(partition, std::move(update), watches_.empty() ? nullptr : &changes);
   }
   report(watches_, std::move(changes));
+}
+
+void KeyValue::Impl::show(std::int32_t partition, PartitionUpdate update) {
+  const auto self = shared_from_this();
+  warn_of_misplaced_key(partition, update);
+  apply(partition, std::move(update));
   if (entries.size_bytes() > options.max_bytes) return end(view_too_large(topic, options.max_bytes));
   const Wait first{partition}, unreached{partition, follower->position(partition) + 1};
   for (auto at = waits_.lower_bound(first); at != waits_.end() && *at < unreached; at = waits_.lower_bound(first))

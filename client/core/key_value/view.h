@@ -61,6 +61,8 @@ struct sluice_key_value::KeyValue::Impl final : sluice::TopicFollower::Owner, st
   };
   /// Resumes the call when the follower has the position, or the topic is deleted.
   void resume_at(Wait wait) { waits_.insert(wait); }
+  /// Changes the entries, and tells the watches.
+  void apply(std::int32_t partition, sluice::PartitionUpdate update);
   /// `last` is the call's last wait.
   void call_ended(Wait last);
 

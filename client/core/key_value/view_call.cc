@@ -15,9 +15,9 @@ namespace {
 
 constexpr Nanos kViewAskAgain = std::chrono::milliseconds(50);
 
-bool is_compacted(const pb::TopicDescription& topic) {
-  return std::ranges::any_of(topic.settings(), [](const auto& setting) {
-    return setting.name() == "cleanup.policy" && setting.value().find("compact") != std::string::npos;
+bool has_policy(const pb::TopicDescription& topic, std::string_view word) {
+  return std::ranges::any_of(topic.settings(), [word](const auto& setting) {
+    return setting.name() == "cleanup.policy" && setting.value().find(word) != std::string::npos;
   });
 }
 
@@ -43,6 +43,7 @@ void ViewCall::step() {
     std::tie(wait_.partition, wait_.position) = *targets_.begin();
     if (follower().position(wait_.partition) < wait_.position) return view_->resume_at(wait_);
   }
+  for (const auto& [partition, start] : std::exchange(starts_, {})) view_->apply(partition, {.start = start});
   stored_at_ || writes_.empty() ? finish(stored_at_.value_or(0)) : write();
 }
 
@@ -84,6 +85,7 @@ void ViewCall::question_failed(const Error& why) {
 
 void ViewCall::catch_up() {
   targets_.clear();
+  starts_.clear();
   auto question = std::make_shared<pb::DescribeTopic>();
   question->set_name(view_->topic);
   ask(FrameKind::describe_topic, std::move(question), &ViewCall::described);
@@ -113,32 +115,48 @@ void ViewCall::described(const pb::TopicDescription& told) {
   if (told.topic().storage() == pb::STORAGE_MEMORY)
     return fail(make_error(ErrorCode::invalid_argument,
                            fmt::format("'{}' is a memory topic, and a key-value view needs one on disk", topic)));
-  if (!follower().id() && !is_compacted(told))
+  if (!follower().id() && !has_policy(told, "compact"))
     core().cluster.log(LogLevel::warn, fmt::format("'{0}' is not compacted, so retention deletes its keys. Run "
                                                    "`sluice topic alter {0} --set cleanup.policy=compact`",
                                                    topic));
   id_ = *id;
   if (!follower().follow(id_, static_cast<std::size_t>(told.partitions_size()))) return catch_up_later();
-  // The description's ends include open transactions.
-  auto question = std::make_shared<pb::Offsets>();
-  for (std::int32_t partition = 0; partition < told.partitions_size(); ++partition) {
-    auto& part = *question->add_parts();
-    part.set_topic_id(told.topic().topic_id());
-    part.set_partition(partition);
-    fill_position(*part.mutable_position(), Position::end());
-  }
-  ask(FrameKind::offsets, std::move(question), &ViewCall::take_ends);
+  partitions_ = told.partitions_size();
+  // The description may come from a replica that lags, and its ends include open transactions.
+  if (has_policy(told, "delete")) return ask_offsets(Position::start(), &ViewCall::take_starts);
+  ask_offsets(Position::end(), &ViewCall::take_ends);
 }
 
-void ViewCall::take_ends(const pb::OffsetsReply& told) {
+void ViewCall::ask_offsets(Position at, void (ViewCall::*take)(const pb::OffsetsReply&)) {
+  auto question = std::make_shared<pb::Offsets>();
+  for (std::int32_t partition = 0; partition < partitions_; ++partition) {
+    auto& part = *question->add_parts();
+    part.set_topic_id(native::topic_id_bytes(id_));
+    part.set_partition(partition);
+    fill_position(*part.mutable_position(), at);
+  }
+  ask(FrameKind::offsets, std::move(question), take);
+}
+
+bool ViewCall::read_offsets(const pb::OffsetsReply& told, std::map<std::int32_t, std::int64_t>& into) {
   for (std::int32_t partition = 0; partition < told.parts_size(); ++partition) {
     if (!told.parts(partition).has_error()) {
-      targets_[partition] = told.parts(partition).offset();
+      into[partition] = told.parts(partition).offset();
       continue;
     }
     const Error why = to_public(told.parts(partition).error());
-    return why.code == ErrorCode::unknown_topic ? catch_up_later() : question_failed(why);  // its leader may lag
+    why.code == ErrorCode::unknown_topic ? catch_up_later() : question_failed(why);  // its leader may lag
+    return false;
   }
+  return true;
+}
+
+void ViewCall::take_starts(const pb::OffsetsReply& told) {
+  if (read_offsets(told, starts_)) ask_offsets(Position::end(), &ViewCall::take_ends);
+}
+
+void ViewCall::take_ends(const pb::OffsetsReply& told) {
+  if (!read_offsets(told, targets_)) return;
   caught_up_ = true;
   step();
 }

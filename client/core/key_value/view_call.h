@@ -42,6 +42,10 @@ class ViewCall : public std::enable_shared_from_this<ViewCall> {
   void create_topic();
   void created(const native::pb::TopicCreated&) { catch_up(); }
   void described(const native::pb::TopicDescription& told);
+  void ask_offsets(Position at, void (ViewCall::*take)(const native::pb::OffsetsReply&));
+  /// Returns false if a partition has an error, which it has then dealt with.
+  bool read_offsets(const native::pb::OffsetsReply& told, std::map<std::int32_t, std::int64_t>& into);
+  void take_starts(const native::pb::OffsetsReply& told);
   void take_ends(const native::pb::OffsetsReply& told);
 
   // view_call_writing.cc
@@ -68,6 +72,8 @@ class ViewCall : public std::enable_shared_from_this<ViewCall> {
   Clock::TimerId timer_ = 0;
   TopicId id_;                                    ///< of the topic that the targets belong to
   std::map<std::int32_t, std::int64_t> targets_;  ///< positions by partition
+  std::map<std::int32_t, std::int64_t> starts_;   ///< of the logs; they apply when the view has reached the targets
+  std::int32_t partitions_ = 0;                   ///< of the last description
   bool caught_up_ = false, under_way_ = false;
   std::optional<std::int64_t> stored_at_;
 };

@@ -33,13 +33,25 @@ std::vector<KeyValueEntry> ViewEntries::with_prefix(std::string_view prefix, std
 }
 
 void ViewEntries::apply(std::int32_t partition, PartitionUpdate update, Changes* changes) {
-  std::vector<std::string> vanished;
-  if (!loaded_.insert(partition).second && update.whole)
+  const auto [start, is_new] = starts_.try_emplace(partition, update.start);
+  const auto remove_if = [&](const auto& is_gone) {
+    std::vector<std::string> keys;
     for (const auto& [key, copy] : copies_)
-      if (copy.partition == partition && !std::ranges::binary_search(update.records, key, {}, &KeyedRecord::key))
-        vanished.push_back(key);
-  for (std::string& key : vanished) set(partition, {std::move(key), std::nullopt}, changes);
+      if (copy.partition == partition && is_gone(key, copy)) keys.push_back(key);
+    for (std::string& key : keys) set(partition, {std::move(key), std::nullopt}, changes);
+  };
+  if (update.whole) {
+    start->second = update.start;
+    std::erase_if(update.records, [&](const KeyedRecord& record) { return record.offset < update.start; });
+  }
+  if (update.whole && !is_new)
+    remove_if([&](const std::string& key, const Copy&) {
+      return !std::ranges::binary_search(update.records, key, {}, &KeyedRecord::key);
+    });
   for (KeyedRecord& record : update.records) set(partition, std::move(record), changes);
+  if (update.start <= start->second) return;
+  start->second = update.start;
+  remove_if([&](const std::string&, const Copy& copy) { return copy.revision < update.start; });
 }
 
 void ViewEntries::clear(Changes* changes) {

@@ -9,7 +9,6 @@
 
 #include <functional>
 #include <map>
-#include <set>
 
 #include "client/core/key_value/staged_records.h"
 
@@ -42,7 +41,7 @@ class ViewEntries {
   void set(std::int32_t partition, KeyedRecord record, Changes* changes);
 
   std::multimap<std::string, Copy, std::less<>> copies_;
-  std::set<std::int32_t> loaded_;  ///< the partitions that may have copies
+  std::map<std::int32_t, std::int64_t> starts_;  ///< of the partitions that may have copies
   std::size_t bytes_ = 0;
 };
 

@@ -217,6 +217,7 @@ void SubscriberSessions::take_event(std::size_t nth, const native::Frame& frame,
   for (auto& one : *told.mutable_joined()) one.set_handle(outer(nth, one.handle()));
   for (auto& one : *told.mutable_gone()) one.set_handle(outer(nth, one.handle()));
   for (auto& one : *told.mutable_reset()) one.set_handle(outer(nth, one.handle()));
+  for (auto& one : *told.mutable_starts()) one.set_handle(outer(nth, one.handle()));
   events.event(told);
 }
 

@@ -167,6 +167,19 @@ TEST_F(KeyValueTest, WarnsOfATopicThatIsNotCompacted) {
   EXPECT_TRUE(has_logged("cleanup.policy=compact"));
 }
 
+TEST_F(KeyValueTest, LosesTheKeysBelowTheStartOfTheLog) {
+  create({{"cleanup.policy", "compact,delete"}});
+  for (const char* key : {"a", "b", "a", "c"}) publish({key, "1"});
+  const KeyValue view = open();
+  watch(view);
+  ASSERT_TRUE(view.catch_up().get() && admin_.delete_records({{{"t", 0}, 2}}).get());
+  EXPECT_EQ(content(view), "a=1 c=1 ");
+  ASSERT_TRUE(admin_.delete_records({{{"t", 0}, 3}}).get() && view.put("d", "1").get());
+  EXPECT_FALSE(view.get("a")) << "without catch_up()";
+  EXPECT_TRUE(changes_.take().starts_with("a:>1 b:>1 c:>1 b:1> "));
+  EXPECT_EQ(outcome(view.put_if("b", "2", KeyValue::kAbsent)), "done");
+}
+
 TEST_F(KeyValueTest, EndsBeyondItsMemory) {
   const KeyValue view = open({.max_bytes = 1'000});
   for (int round = 0; round < 3; ++round) ASSERT_TRUE(view.put("a", std::string(600, 'v')).get());
