@@ -19,7 +19,8 @@ void keep_last_of_each_key(PartitionUpdate& update) {
     return std::tie(a.key, b.offset) < std::tie(b.key, a.offset);  // the newest of a key comes first
   });
   records.erase(std::ranges::unique(records, {}, &KeyedRecord::key).begin(), records.end());
-  if (update.whole) std::erase_if(records, [](const KeyedRecord& record) { return !record.value; });
+  if (update.whole)
+    std::erase_if(records, [](const KeyedRecord& record) { return !record.value && !record.hides_others; });
 }
 
 }  // namespace
@@ -47,6 +48,13 @@ bool StagedRecords::shrink_to(std::size_t max_bytes) {
   bytes_ = 0;
   for (auto& [partition, update] : updates_) {
     keep_last_of_each_key(update);
+    bytes_ += bytes_of_update(update);
+  }
+  // Values have priority over the tombstones that a whole update has only for other partitions.
+  for (auto& [partition, update] : updates_) {
+    if (bytes_ <= max_bytes || !update.whole) continue;
+    bytes_ -= bytes_of_update(update);
+    std::erase_if(update.records, [](const KeyedRecord& record) { return !record.value; });
     bytes_ += bytes_of_update(update);
   }
   thinned_bytes_ = bytes_;

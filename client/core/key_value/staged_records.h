@@ -9,6 +9,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace sluice {
@@ -16,10 +17,14 @@ namespace sluice {
 /// The memory that an entry takes beside its key and its value.
 inline constexpr std::size_t kEntryOverheadBytes = 128;
 
+/// A tombstone with this header removes only the copy of its key in its own partition.
+inline constexpr std::string_view kStaleCopyHeader = "sluice-stale-copy";
+
 struct KeyedRecord {
   std::string key;
   std::optional<std::string> value;
   std::int64_t offset = 0, timestamp_ms = 0;
+  bool hides_others = false;  ///< a tombstone that also counts against older values in other partitions
   std::size_t size_bytes() const { return key.size() + (value ? value->size() : 0) + kEntryOverheadBytes; }
 };
 

@@ -16,6 +16,12 @@ namespace {
 constexpr std::uint64_t kViewCreditRecords = 1U << 20, kViewCreditBytes = 16U << 20;
 constexpr std::size_t kViewMostUnpackedBytes = std::size_t{256} << 20;
 constexpr Nanos kViewLeastPause = std::chrono::milliseconds(20), kViewMostPause = std::chrono::seconds(1);
+
+bool removes_stale_copy(const RecordView& tombstone) {
+  if (tombstone.header_count != 1) return false;
+  const auto headers = parse_record_headers(tombstone);
+  return headers && headers->front().key == kStaleCopyHeader;
+}
 }  // namespace
 
 Error view_too_large(const std::string& topic, std::size_t max_bytes) {
@@ -214,8 +220,9 @@ base::Result<void> TopicFollower::stage(std::int32_t partition, ByteSpan batches
     if (record.offset.value < cursor.next || !record.key || !as_text(*record.key).starts_with(options_.prefix))
       return true;
     auto value = record.value ? std::optional<std::string>(as_text(*record.value)) : std::nullopt;
-    staged_.add(partition,
-                {std::string(as_text(*record.key)), std::move(value), record.offset.value, record.timestamp_ms});
+    const bool hides_others = !value && partitions() > 1 && !removes_stale_copy(record);
+    staged_.add(partition, {std::string(as_text(*record.key)), std::move(value), record.offset.value,
+                            record.timestamp_ms, hides_others});
     return true;
   };
   std::vector<std::byte> unpacked;

@@ -53,10 +53,12 @@ void KeyValue::Impl::report(std::vector<Watch> watches, ViewEntries::Changes cha
 }
 
 void KeyValue::Impl::apply(std::int32_t partition, PartitionUpdate update) {
+  constexpr std::size_t kRecentTombstoneBytes = 1U << 20;
   ViewEntries::Changes changes;
   {
     const auto lock = locked();
     entries.apply(partition, std::move(update), watches_.empty() ? nullptr : &changes);
+    entries.forget_tombstones(std::max(kRecentTombstoneBytes, follower->is_current() ? 0 : options.max_bytes / 4));
   }
   report(watches_, std::move(changes));
 }

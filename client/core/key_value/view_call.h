@@ -53,7 +53,7 @@ class ViewCall : public std::enable_shared_from_this<ViewCall> {
   std::int32_t partition_of(std::string_view key) const;
   std::int64_t revision_of(std::string_view key) const;
   void refuse(const KeyValueWrite& write, std::int64_t position);
-  void remove_hidden_copy(const std::string& key, std::int32_t partition);
+  void remove_stale_copy(const std::string& key, std::int32_t partition, bool is_conditional);
   void send(std::int32_t partition, std::optional<std::int64_t> unchanged_since);
   /// Makes the callback for the producer, which may call it on another thread than the loop's.
   Callback<void(Result<Published>)> on_loop(Callback<void(const Result<Published>&)> then);

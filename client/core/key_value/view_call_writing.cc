@@ -40,8 +40,8 @@ void ViewCall::write() {
     if (write.revision && *write.revision != revision_of(write.key)) return refuse(write, position);
   }
   for (const KeyValueWrite& write : writes_)
-    if (const ViewEntries::Copy* const copy = view_->entries.hidden(write.key))
-      return remove_hidden_copy(write.key, copy->partition);
+    if (const auto stale = view_->entries.stale_partition(write.key, partition))
+      return remove_stale_copy(write.key, *stale, true);
   send(partition, is_conditional ? std::optional(position) : std::nullopt);
 }
 
@@ -58,11 +58,22 @@ void ViewCall::refuse(const KeyValueWrite& write, std::int64_t position) {
 }
 
 /// The copy would otherwise appear after a removal, or after a write with an earlier timestamp.
-void ViewCall::remove_hidden_copy(const std::string& key, std::int32_t partition) {
-  const auto done = on_loop([this](const Result<Published>& stored) {
-    stored ? await(stored->partition, stored->offset + 1) : fail(stored.error());
+/// The condition protects a value that another view has written there meanwhile.
+void ViewCall::remove_stale_copy(const std::string& key, std::int32_t partition, bool is_conditional) {
+  const std::int64_t position = follower().position(partition);
+  if (position < 0) return await(partition, 0);
+  const auto done = on_loop([this, &key, partition, position, is_conditional](const Result<Published>& stored) {
+    if (stored) return await(partition, stored->offset + 1);
+    const ErrorCode code = stored.error().code;
+    if (code == ErrorCode::conflict) return await(partition, position + 1);
+    if (code == ErrorCode::unsupported && is_conditional) return remove_stale_copy(key, partition, false);
+    code == ErrorCode::unknown_topic_id ? catch_up_later() : fail(stored.error());
   });
-  Producer(view_->producer).publish(view_->topic, {.key = key, .partition = partition}, done);
+  const Message tombstone{.key = key, .headers = {Header{kStaleCopyHeader, ""}}, .partition = partition};
+  if (!is_conditional) return Producer(view_->producer).publish(view_->topic, tombstone, done);
+  const auto taken =
+      view_->producer->send_if(view_->topic, {&tombstone, 1}, {position, id_}, done, Producer::Impl::Then::go_on);
+  if (!taken) done(taken.error());
 }
 
 void ViewCall::send(std::int32_t partition, std::optional<std::int64_t> unchanged_since) {

@@ -1,7 +1,8 @@
 // The entries that a view shows. Pure.
 //
 // A key can have a copy in several partitions, if its writers use different hashes or the topic has grown. The copy
-// with the latest timestamp is shown. So the result does not depend on the order in which the partitions were read.
+// with the latest timestamp is shown, unless another partition has a later tombstone. So the result does not depend on
+// the order in which the partitions were read.
 // Owner: KeyValue::Impl.
 #pragma once
 
@@ -25,8 +26,9 @@ class ViewEntries {
 
   /// nullptr: the key does not exist.
   const Copy* shown(std::string_view key) const;
-  /// Returns any other copy of the key, or nullptr.
-  const Copy* hidden(std::string_view key) const;
+  /// A partition whose record of the key has to go before the key is written to `target`. Hidden values come first,
+  /// because they would appear without the tombstones.
+  std::optional<std::int32_t> stale_partition(std::string_view key, std::int32_t target) const;
   std::optional<KeyValueEntry> get(std::string_view key) const;
   /// Begins behind the key `after`, unless that is empty. A `limit` of 0 means all.
   std::vector<KeyValueEntry> with_prefix(std::string_view prefix, std::string_view after = {},
@@ -36,12 +38,22 @@ class ViewEntries {
   // These add to `changes`, unless it is nullptr.
   void apply(std::int32_t partition, PartitionUpdate update, Changes* changes);
   void clear(Changes* changes);
+  /// From time to time, forgets the tombstones that hide nothing. The last `recent_bytes` of them stay, because an older
+  /// value may still be on its way from another partition.
+  void forget_tombstones(std::size_t recent_bytes);
 
  private:
+  struct Tombstone {
+    std::int64_t revision = 0, timestamp_ms = 0;
+    std::int32_t partition = 0;
+    std::uint64_t arrival = 0;  ///< tombstone_bytes_ at that time
+  };
   void set(std::int32_t partition, KeyedRecord record, Changes* changes);
 
   std::multimap<std::string, Copy, std::less<>> copies_;
-  std::map<std::int32_t, std::int64_t> starts_;  ///< of the partitions that may have copies
+  std::multimap<std::string, Tombstone, std::less<>> tombstones_;  ///< a partition has one of the two for a key
+  std::uint64_t tombstone_bytes_ = 0, forgotten_at_ = 0;  ///< of all that have arrived; the last arrival that was swept
+  std::map<std::int32_t, std::int64_t> starts_;           ///< of the partitions that may have copies
   std::size_t bytes_ = 0;
 };
 

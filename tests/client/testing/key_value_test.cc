@@ -157,6 +157,34 @@ TEST_F(KeyValueTest, KeepsOneValueOfAKeyThatMovesToANewPartition) {
   EXPECT_EQ(content(open()), "b=1 ");
 }
 
+TEST_F(KeyValueTest, ATombstoneHidesTheOlderValuesOfOtherPartitions) {
+  const KeyValue view = open({.partitions = 3});
+  for (const std::int32_t partition : {0, 1, 2}) {
+    const std::string key = std::to_string(partition);
+    publish({.key = key, .value = "old", .partition = partition, .timestamp_ms = 1'000});
+    publish({.key = key, .partition = (partition + 1) % 3, .timestamp_ms = 2'000});
+  }
+  publish({.key = "late", .partition = 0, .timestamp_ms = 2'000});
+  EXPECT_EQ(content(view), "");
+  publish({.key = "late", .value = "old", .partition = 1, .timestamp_ms = 1'000});
+  publish({.key = "0", .value = "new", .partition = 2, .timestamp_ms = 3'000});
+  EXPECT_EQ(content(view) + content(open()), "0=new 0=new ");
+  watch(view);
+  EXPECT_EQ(outcome(view.put_if("0", "own", view.get("0")->revision)), "done");
+  for (const char* key : {"1", "2"}) EXPECT_EQ(outcome(view.put_if(key, "own", KeyValue::kAbsent)), "done");
+  EXPECT_EQ(changes_.take(), "0:>new 0:new>own 1:>own 2:>own ");
+  EXPECT_EQ(content(open()), "0=own 1=own 2=own ");
+}
+
+TEST_F(KeyValueTest, TombstonesDoNotCountAsEntries) {
+  const KeyValue view = open({.max_bytes = 1'000, .partitions = 2});
+  publish({.key = "a", .value = "old", .partition = 0, .timestamp_ms = 1'000});
+  publish({.key = "a", .partition = 1});
+  EXPECT_EQ(content(view), "");
+  for (int nth = 0; nth < 30; ++nth) publish({.key = std::to_string(nth) + std::string(100'000, 'k')});
+  EXPECT_EQ(content(view), "");
+}
+
 TEST_F(KeyValueTest, WarnsOfATopicThatIsNotCompacted) {
   create();
   publish({"a", "1"});
