@@ -55,6 +55,7 @@ struct ProducePart {
   SharedBytes batch;  ///< one record batch as the client sent it, not validated yet
   /// Stores the batch only if none of its keys has a record at or after this offset. Otherwise the error is conflict.
   std::optional<Offset> unchanged_since = {};
+  std::uint32_t most_partitions = 0;  ///< that condition also fails if the topic has more; 0: any number
 };
 struct ProduceRequest {
   Acks acks = Acks::all;

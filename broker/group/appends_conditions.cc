@@ -38,6 +38,10 @@ bool Appends::meets_condition(const Partition& partition, AppendRequest& request
     return refuse(
         {Errc::offset_out_of_range, fmt::format("the condition names offset {}, and {} ends at {}", wanted.value,
                                                 context.observer.text_of(request.partition), end.value)});
+  if (request.topic_has_grown) {
+    ++context.counters.conflicts;
+    return refuse({Errc::conflict, "the topic has got more partitions, so a new key may belong into another one"});
+  }
   const auto since = context.key_tables.unchanged_since(request.partition, partition.state.next_offset(), request.batch,
                                                         context.clock.steady());
   if (!since) return refuse(since.error());

@@ -34,6 +34,7 @@ struct AppendRequest {
   bool keeps_offset = false;                   ///< it is stored only at the base offset of `header`
   std::optional<Offset> unchanged_since = {};  ///< see ProducePart
   Verification verified = {};                  ///< of a transactional batch
+  bool topic_has_grown = false;                ///< beyond ProducePart::most_partitions
 };
 
 /// The records of a memory topic's partition, and the appends that wait for offsets.

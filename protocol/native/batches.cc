@@ -28,7 +28,7 @@ Result<PublishedBatch> read_part(const pb::PublishPart& part, PayloadCutter& pay
   if (!part.has_unchanged_since()) return PublishedBatch{*topic, *partition, std::move(*batch)};
   const Result<Offset> since = to_offset(part.unchanged_since());
   if (!since) return fail(since.error());
-  return PublishedBatch{*topic, *partition, std::move(*batch), *since};
+  return PublishedBatch{*topic, *partition, std::move(*batch), *since, part.most_partitions()};
 }
 
 Result<DeliveredPart> read_part(const pb::Deliver::Part& part, PayloadCutter& payload) {

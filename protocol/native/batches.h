@@ -20,6 +20,7 @@ struct PublishedBatch {
   PartitionIndex partition;
   SharedBytes batch;  ///< kBatchHeaderSize bytes or more; not validated further
   std::optional<Offset> unchanged_since = {};
+  std::uint32_t most_partitions = 0;
 };
 /// Returns the parts of a PUBLISH. Errors: invalid_argument, malformed (no part,
 /// a batch shorter than its header, lengths whose sum is not the payload's).

@@ -99,7 +99,8 @@ void handle_publish(NativeCallPtr call) {
   targets.reserve(parts->size());
   for (const native::PublishedBatch& part : *parts) {
     targets.push_back({{std::string(part.topic.name), part.topic.id}, part.partition});
-    work.parts.push_back({targets.back().topic, part.partition, part.batch, part.unchanged_since});
+    work.parts.push_back(
+        {targets.back().topic, part.partition, part.batch, part.unchanged_since, part.most_partitions});
   }
   if (message.parts_size() > kMostPartsKept) message = {};
   BrokerApi& broker = call->broker();

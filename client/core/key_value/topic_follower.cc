@@ -70,8 +70,10 @@ void TopicFollower::cluster_changed() {
 void TopicFollower::adopt(const TopicId& id, std::size_t partitions) {
   if (id_ != id) forget_topic();
   id_ = id;
-  if (cursors_.size() < partitions) drop_sessions();
+  if (cursors_.size() >= partitions) return;
+  drop_sessions();
   for (; cursors_.size() < partitions; cursors_.emplace_back()) staged_.restart(this->partitions());
+  owner_.topic_grew();
 }
 
 void TopicFollower::forget_topic() {

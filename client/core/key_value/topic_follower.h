@@ -36,6 +36,7 @@ class TopicFollower final : public ClusterObserver,
   class Owner {
    public:
     virtual void show(std::int32_t partition, PartitionUpdate update) = 0;
+    virtual void topic_grew() = 0;
     virtual void topic_deleted() = 0;
     virtual void end(const Error& why) = 0;
 

@@ -73,6 +73,12 @@ void KeyValue::Impl::show(std::int32_t partition, PartitionUpdate update) {
     calls_.at(waits_.extract(at).value().call)->step();
 }
 
+void KeyValue::Impl::topic_grew() {
+  const auto self = shared_from_this();
+  for (const Wait& wait : std::exchange(waits_, {}))
+    if (const auto call = calls_.find(wait.call); call != calls_.end()) call->second->topic_grew();
+}
+
 void KeyValue::Impl::topic_deleted() {
   const auto self = shared_from_this();
   core->cluster.log(LogLevel::warn, fmt::format("the topic '{}' was deleted, so its view has lost all keys", topic));

@@ -59,7 +59,7 @@ struct sluice_key_value::KeyValue::Impl final : sluice::TopicFollower::Owner, st
     std::uint64_t call = 0;
     auto operator<=>(const Wait&) const = default;
   };
-  /// Resumes the call when the follower has the position, or the topic is deleted.
+  /// Resumes the call when the follower has the position, or the topic grows or is deleted.
   void resume_at(Wait wait) { waits_.insert(wait); }
   /// Changes the entries, and tells the watches.
   void apply(std::int32_t partition, sluice::PartitionUpdate update);
@@ -71,9 +71,10 @@ struct sluice_key_value::KeyValue::Impl final : sluice::TopicFollower::Owner, st
   const KeyValueOptions options;
   const std::shared_ptr<sluice::TopicFollower> follower;
   const std::shared_ptr<sluice::Producer::Impl> producer;
-  bool is_open = false;                ///< the program has got it
-  sluice::ViewEntries entries;         ///< mutex
-  std::optional<sluice::Error> ended;  ///< mutex
+  bool is_open = false;                   ///< the program has got it
+  std::int32_t caught_up_partitions = 0;  ///< the topic had so many when a call last caught up
+  sluice::ViewEntries entries;            ///< mutex
+  std::optional<sluice::Error> ended;     ///< mutex
 
  private:
   struct Watch {
@@ -81,6 +82,7 @@ struct sluice_key_value::KeyValue::Impl final : sluice::TopicFollower::Owner, st
     Changed changed;
   };
   void show(std::int32_t partition, sluice::PartitionUpdate update) override;
+  void topic_grew() override;
   void topic_deleted() override;
   void warn_of_misplaced_key(std::int32_t partition, const sluice::PartitionUpdate& update);
   void report(std::vector<Watch> watches, sluice::ViewEntries::Changes changes);

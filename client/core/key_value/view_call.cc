@@ -44,6 +44,7 @@ void ViewCall::step() {
     if (follower().position(wait_.partition) < wait_.position) return view_->resume_at(wait_);
   }
   for (const auto& [partition, start] : std::exchange(starts_, {})) view_->apply(partition, {.start = start});
+  if (partitions_ != 0) view_->caught_up_partitions = std::exchange(partitions_, 0);
   stored_at_ || writes_.empty() ? finish(stored_at_.value_or(0)) : write();
 }
 
@@ -121,6 +122,7 @@ void ViewCall::described(const pb::TopicDescription& told) {
                                                    topic));
   id_ = *id;
   if (!follower().follow(id_, static_cast<std::size_t>(told.partitions_size()))) return catch_up_later();
+  if (!writes_.empty() && told.partitions_size() < follower().partitions()) return catch_up_later();  // the node lags
   partitions_ = told.partitions_size();
   // The description may come from a replica that lags, and its ends include open transactions.
   if (has_policy(told, "delete")) return ask_offsets(Position::start(), &ViewCall::take_starts);

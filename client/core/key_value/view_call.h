@@ -9,6 +9,9 @@
 // the view's position. Its conflict can be false, so the call waits for a later position, and compares again. Only
 // that comparison gives the program a conflict.
 //
+// A new key goes to a partition by the number of partitions. So the broker refuses it if that number is outdated, and a
+// view catches up after a growth, to see the keys that others have created by the old number.
+//
 // Invariants: a call has one question, wait or batch at a time. `done` is called once, by the deadline.
 // Thread safety: the loop's thread. Owner: KeyValue::Impl lists it until it has finished.
 #pragma once
@@ -31,6 +34,8 @@ class ViewCall : public std::enable_shared_from_this<ViewCall> {
   void step();
   /// Asks for the present ends of all partitions, and waits for them.
   void catch_up();
+  /// The growth may be the cause of a conflict, and the awaited record then never comes.
+  void topic_grew() { stored_at_ || writes_.empty() ? step() : catch_up(); }
   /// The error becomes outcome_unknown if the write may be stored.
   void fail(const Error& why);
 
@@ -73,7 +78,7 @@ class ViewCall : public std::enable_shared_from_this<ViewCall> {
   TopicId id_;                                    ///< of the topic that the targets belong to
   std::map<std::int32_t, std::int64_t> targets_;  ///< positions by partition
   std::map<std::int32_t, std::int64_t> starts_;   ///< of the logs; they apply when the view has reached the targets
-  std::int32_t partitions_ = 0;                   ///< of the last description
+  std::int32_t partitions_ = 0;                   ///< of the last description, until the view has reached the targets
   bool caught_up_ = false, under_way_ = false;
   std::optional<std::int64_t> stored_at_;
 };

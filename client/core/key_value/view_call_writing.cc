@@ -30,6 +30,7 @@ void ViewCall::write() {
   const std::int64_t position = follower().position(partition);
   // Only a conditional batch has several messages of one call.
   const bool is_conditional = writes_.size() > 1 || writes_.front().revision;
+  if (is_conditional && view_->caught_up_partitions != follower().partitions()) return catch_up();
   if (is_conditional && position < 0) return await(partition, 0);
   for (const KeyValueWrite& write : writes_) {
     if (partition_of(write.key) != partition)
@@ -81,19 +82,22 @@ void ViewCall::send(std::int32_t partition, std::optional<std::int64_t> unchange
   for (const KeyValueWrite& write : writes_)
     messages.push_back({.key = write.key, .value = write.value, .partition = partition});
   under_way_ = true;
-  const auto done = on_loop([this, partition, unchanged_since](const Result<Published>& stored) {
+  const std::int32_t partitions = follower().partitions();
+  const auto done = on_loop([this, partition, partitions, unchanged_since](const Result<Published>& stored) {
     under_way_ = false;
     if (stored) {
       stored_at_ = stored->offset;
       return await(partition, stored->offset + std::ssize(writes_));
     }
     const ErrorCode code = stored.error().code;
-    if (code == ErrorCode::conflict && unchanged_since) return await(partition, *unchanged_since + 1);
+    if (code == ErrorCode::conflict && unchanged_since)
+      return partitions == follower().partitions() ? await(partition, *unchanged_since + 1) : catch_up();
     code == ErrorCode::unknown_topic_id ? catch_up_later() : fail(stored.error());
   });
   if (!unchanged_since) return Producer(view_->producer).publish(view_->topic, messages.front(), done);
   const auto taken =
-      view_->producer->send_if(view_->topic, messages, {*unchanged_since, id_}, done, Producer::Impl::Then::go_on);
+      view_->producer->send_if(view_->topic, messages, {*unchanged_since, id_, static_cast<std::uint32_t>(partitions)},
+                               done, Producer::Impl::Then::go_on);
   if (!taken) done(taken.error());
 }
 

@@ -40,6 +40,7 @@ class OutgoingBatch {
   struct Condition {
     std::int64_t unchanged_since = 0;
     std::optional<TopicId> topic = {};  ///< the offset means nothing in another topic with the same name
+    std::uint32_t most_partitions = 0;  ///< of the topic; 0: any number
   };
   std::optional<Condition> condition;
   // Its messages' outcomes.

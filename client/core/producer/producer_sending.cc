@@ -298,7 +298,10 @@ void Producer::Impl::send_frame(Connection& connection, std::vector<Sent> batche
   for (const Sent& sent : batches) {
     auto* part = publish.add_parts();
     const auto& condition = sent.batch->condition;
-    if (condition) part->set_unchanged_since(condition->unchanged_since);
+    if (condition) {
+      part->set_unchanged_since(condition->unchanged_since);
+      part->set_most_partitions(condition->most_partitions);
+    }
     if (condition && condition->topic)
       part->set_topic_id(native::topic_id_bytes(*condition->topic));
     else

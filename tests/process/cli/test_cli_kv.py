@@ -1,10 +1,12 @@
 """`sluice kv` against real brokers."""
+import contextlib
 import signal
 import urllib.request
 
 import confluent_kafka
 from broker import wait_until
 from cli import LIMIT_S, CliTest
+from gate import Gate
 from old_broker import old_broker
 
 USAGE, NO_KEY, CONFLICT, UNAUTHORIZED = 2, 3, 4, 78
@@ -51,6 +53,25 @@ class Keys(KeysTest):
         self.kv("delete", "a", "--if-revision", "1")
         self.refused("kv", "put", "t", "a", "x", "--if-revision", "1", status=CONFLICT, says=["does not exist"])
         wait_until(lambda: self.total("sluice_conditional_batches_total") == 3, "three conditional batches")
+
+    def test_a_new_key_has_one_creator_while_the_topic_grows(self):
+        self.kv("put", "first", "1", "--if-absent")
+        gate = self.enterContext(contextlib.closing(Gate("PUBLISH")))
+        gate.broker_port = self.node.native_port
+        slow = self.start("kv", "put", "t", "a", "slow", "--if-absent", f"--broker=127.0.0.1:{gate.port}")
+        self.assertTrue(gate.reached.wait(LIMIT_S))
+        self.ok("topic", "alter", "t", "--partitions", "3", "--yes")
+        self.kv("put", "a", "fast", "--if-absent")
+        gate.open.set()
+        self.assertEqual(slow.wait(LIMIT_S), CONFLICT)
+
+    def test_a_watch_reports_a_key_that_a_trim_deletes(self):
+        self.topic("t", "--set", "cleanup.policy=compact,delete")
+        self.kv("put", "a", "1")
+        watch = self.start("kv", "watch", "t")
+        self.expect(watch, "a=1")
+        self.ok("topic", "trim", "t", "--before", "end", "--yes")
+        self.expect(watch, "a is deleted")
 
     def test_an_old_broker_gets_no_condition(self):
         old = {"SLUICE_BROKER": f"127.0.0.1:{old_broker(self, self.node.native_port)}"}
