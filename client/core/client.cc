@@ -110,10 +110,12 @@ Pending<Client> Client::connect_with(ClientOptions options, sluice_detail::Stand
     const bool cached = RowCache::has_files(on->options);
     on->cluster.connect(NodeId(0),
                         on->deadline(cached ? std::min(kCachedStart, on->limit({})) : std::chrono::milliseconds()),
-                        [client = std::move(client), cached, done](Result<ConnectionPtr> connection) mutable {
+                        [on, client = std::move(client), cached, done](Result<ConnectionPtr> connection) mutable {
                           Client made = std::move(client);
                           if (connection || (cached && connection.error().code != ErrorCode::unauthenticated))
                             return done(std::move(made));
+                          // The caller gets no client that it could close, so no other attempt may call its log later.
+                          on->cluster.close();
                           made = {};
                           done(connection.error());
                         });

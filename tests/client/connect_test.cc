@@ -1,4 +1,7 @@
 // Brokers that are away while a client connects.
+#include <atomic>
+#include <future>
+
 #include "tests/client/live_broker.h"
 
 namespace sluice::client {
@@ -27,6 +30,23 @@ TEST(Connect, ItNeedNotWaitForABroker) {
   ASSERT_FALSE(client);
   EXPECT_EQ(client.error().code, ErrorCode::not_connected);
   EXPECT_NE(client.error().message.find(kNobody), std::string::npos);
+}
+
+TEST(Connect, NothingIsLoggedAfterItHasFailed) {
+  const LiveBroker broker(LiveBroker::Bounds{.guarded = true});
+  for (int round = 0; round < 30; ++round) {
+    std::atomic<bool> failed = false;
+    auto alive = std::make_shared<std::promise<void>>();
+    const std::future<void> released = alive->get_future();
+    ClientOptions options{
+        .brokers = std::vector<std::string>(8, broker.address()), .reconnect_least = 0ms, .reconnect_most = 0ms};
+    options.log = [&failed, alive](LogLevel, std::string_view line) { EXPECT_FALSE(failed) << line; };
+    Client::connect(std::exchange(options, {})).then([&failed, alive = std::move(alive)](const Result<Client>& client) {
+      failed = !client;
+    });
+    released.wait();
+    EXPECT_TRUE(failed);
+  }
 }
 
 TEST(Connect, OnceConnectedItWaits) {
