@@ -128,7 +128,6 @@ Result<void> Node::open_peers() {
   on_thread(*long_requests_, [](Thread& thread) {
     if (thread.operators) thread.operators->health().is_member();
   });
-  const auto names = std::make_shared<NameCache>();
   const std::uint64_t life = os_seed();
   // A node with the operator's certificate passes on the CA that it has got earlier.
   const auto authority = [certificates = certificates_, unused = read_authority_file(settings_.data_dir)] {
@@ -138,7 +137,7 @@ Result<void> Node::open_peers() {
   std::vector<Thread*> shards;
   for (const auto& thread : threads_) shards.push_back(thread.get());
   return on_every_shard([&](Thread& thread) -> Result<void> {
-    thread.unit->connect_peers({dial_peers(thread.loop, *key, names), life, *auth_key, authority, exit_dismissed});
+    thread.unit->connect_peers({dial_peers(thread.loop, *key), life, *auth_key, authority, exit_dismissed});
     if (&thread != shards.front()) return {};
     thread.shared_ca = std::make_unique<SharedCa>(thread.unit->services().context(), certificates_);
     thread.peer_port = std::make_unique<PeerPort>(
@@ -168,8 +167,7 @@ Result<std::optional<pb::Joined>> Node::ask_to_join(const ClusterKey& key, Newco
   options.self.instance = key.instance;
 
   std::optional<Result<std::optional<pb::Joined>>> outcome;
-  Newcomer newcomer(loop, dial_peers(loop, *tls, std::make_shared<NameCache>()), std::move(options),
-                    [&](auto ended) { outcome = std::move(ended); });
+  Newcomer newcomer(loop, dial_peers(loop, *tls), std::move(options), [&](auto ended) { outcome = std::move(ended); });
   const PeerPort port(loop, std::move(*listener), [&](ShardId, LooseSocket socket) {
     if (auto stream = open_peer_socket(loop, **tls, std::move(socket))) newcomer.accept(std::move(stream));
   });

@@ -1,7 +1,11 @@
 #include "broker/peer/peer_port.h"
 
 #include <array>
+#include <map>
 #include <utility>
+
+#include "protocol/transport/net/name_cache.h"
+#include "protocol/transport/net/resolve.h"
 
 namespace sluice::broker {
 
@@ -69,9 +73,11 @@ std::unique_ptr<Stream> open_peer_socket(EventLoop& loop, const TlsKey& key, Loo
   return key.secure(loop, std::move(stream), TlsKey::Side::accepts);
 }
 
-DialPeer dial_peers(EventLoop& loop, std::shared_ptr<const TlsKey> key, std::shared_ptr<NameCache> names) {
-  return [&loop, key = std::move(key), names = std::move(names)](const std::string& host, int port, ShardId shard,
-                                                                 Dialled done) -> UniqueFunction<void()> {
+DialPeer dial_peers(EventLoop& loop, std::shared_ptr<const TlsKey> key) {
+  const auto names = std::make_shared<NameCache>(loop, system_look_up(loop), NameCache::kForNodes);
+  const auto turns = std::make_shared<std::map<std::string, std::size_t>>();
+  return [&loop, key = std::move(key), names, turns](const std::string& host, int port, ShardId shard,
+                                                     Dialled done) -> UniqueFunction<void()> {
     // Only the returned function holds the attempt, so the callbacks end with it.
     const auto attempt = std::make_shared<PeerAttempt>(std::move(done));
     const std::weak_ptr weak = attempt;
@@ -90,10 +96,13 @@ DialPeer dial_peers(EventLoop& loop, std::shared_ptr<const TlsKey> key, std::sha
         end(key->secure(loop, std::move(weak.lock()->stream), TlsKey::Side::dials));
       });
     };
-    if (const auto address = names->next_address(host))
-      attempt->give_up = connect_tcp(loop, *address, port, connected);
-    else
-      loop.defer([end, why = address.error()] { end(fail(why)); });
+    const auto found = [&loop, weak, end, connected, port, turn = (*turns)[host]++](const NameCache::Addresses& all) {
+      const auto open = weak.lock();
+      if (!open || !open->done) return;
+      if (!all) return loop.defer([end, why = all.error()] { end(fail(why)); });
+      open->give_up = connect_tcp(loop, (*all)[turn % all->size()], port, connected);
+    };
+    is_numeric_host(host) ? found(std::vector{host}) : names->resolve(host, found);
     return [attempt] {
       attempt->done = nullptr;
       attempt->stream.reset();

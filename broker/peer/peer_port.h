@@ -9,7 +9,6 @@
 #include <memory>
 
 #include "broker/peer/links.h"
-#include "protocol/transport/net/resolve.h"
 #include "protocol/transport/net/tcp.h"
 #include "protocol/transport/net/tls.h"
 
@@ -39,7 +38,7 @@ class PeerPort {
 /// Returns nullptr if the socket can't be used.
 std::unique_ptr<Stream> open_peer_socket(EventLoop& loop, const TlsKey& key, LooseSocket socket);
 
-/// An attempt fails while the name of its host is being looked up for the first time.
-DialPeer dial_peers(EventLoop& loop, std::shared_ptr<const TlsKey> key, std::shared_ptr<NameCache> names);
+/// The addresses of a host take turns.
+DialPeer dial_peers(EventLoop& loop, std::shared_ptr<const TlsKey> key);
 
 }  // namespace sluice::broker

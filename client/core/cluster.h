@@ -177,6 +177,7 @@ class Cluster final : public Connection::Owner {
   SteadyTime answers_due(SteadyTime dialled_by) const;
   void end_needless_attempts();
   void dial_next_broker();
+  void dial_addresses(Link& link, std::vector<std::string> addresses);
   void dial_next_address(Link& link);
   static Error says_nothing(const Link& link);
   void refresh_entry(Link& link);

@@ -2,7 +2,8 @@
 //
 // One step (a tenth of the time that there is) after an attempt began, the next one begins beside it: at the next
 // address of the name, and at the next broker. cluster_identity.cc says which one is taken. A slow address is tried until
-// connect_timeout is over, since it may be the only one that answers.
+// connect_timeout is over, since it may be the only one that answers. That time begins after the look-up of the name,
+// which has the limits of the system.
 //
 // An attempt is refused if the node rejects the login, or the client rejects the certificate. A client that was never
 // connected reports this at once. Any other keeps trying, because its file may get a new secret.
@@ -46,10 +47,11 @@ struct Cluster::Attempt {
   }
 
   Clock& clock;
-  SteadyTime began{0}, deadline{0};
+  SteadyTime began{0}, resolved{0}, deadline{0};
   std::vector<std::string> addresses;
   std::size_t tried = 0;                           ///< of the addresses
   std::size_t failed = 0;                          ///< of those
+  std::size_t handshakes = 0;                      ///< of TLS, under way
   std::vector<UniqueFunction<void()>> connecting;  ///< calling one gives it up; of those that are over it does nothing
   std::vector<ConnectionPtr> greeting;             ///< connected, and not admitted yet
   Clock::TimerId timeout = 0, next_step = 0;
@@ -65,30 +67,36 @@ void Cluster::dial(Link& link) {
   if (closed_) return;  // by the log's function
   link.attempt = std::make_shared<Attempt>(runtime_.clock());
   link.attempt->began = runtime_.clock().steady();
-  link.attempt->deadline = link.attempt->began + options_.connect_timeout;
-  link.attempt->timeout = runtime_.clock().call_at(link.attempt->deadline, [this, &link] {
-    link.attempt->timeout = 0;
-    const bool silent = !link.attempt->greeting.empty();
-    attempt_failed(link, silent ? says_nothing(link) : not_connected(fmt::format("{} does not answer", link.name())));
-  });
   if (next_broker_ == 0)
     next_broker_ = runtime_.clock().call_after(step(), [this] {
       next_broker_ = 0;
       dial_next_broker();
     });
-  if (link.is_socket()) {
-    link.attempt->addresses = {link.entry->path()};
-    return dial_next_address(link);
-  }
+  if (link.is_socket()) return dial_addresses(link, {link.entry->path()});
+  link.attempt->next_step = runtime_.clock().call_after(step(), [this, &link] {
+    link.attempt->next_step = 0;
+    last_error_ = not_connected(fmt::format("the look-up of the name '{}' has got no answer yet", link.host));
+  });
   runtime_.resolve(
       link.host, [this, weak = std::weak_ptr(link.attempt), &link](base::Result<std::vector<std::string>> addresses) {
         if (weak.expired()) return;
         if (!addresses)
           return attempt_failed(
               link, not_connected(fmt::format("{}:{}: {}", link.host, link.port, addresses.error().message)));
-        link.attempt->addresses = std::move(*addresses);
-        dial_next_address(link);
+        if (link.attempt->next_step == 0) last_error_ = says_nothing(link);  // the look-up is not to blame any more
+        dial_addresses(link, std::move(*addresses));
       });
+}
+
+void Cluster::dial_addresses(Link& link, std::vector<std::string> addresses) {
+  link.attempt->addresses = std::move(addresses);
+  link.attempt->resolved = runtime_.clock().steady();
+  link.attempt->deadline = link.attempt->resolved + options_.connect_timeout;
+  link.attempt->timeout = runtime_.clock().call_at(link.attempt->deadline, [this, &link] {
+    link.attempt->timeout = 0;
+    attempt_failed(link, says_nothing(link));
+  });
+  dial_next_address(link);
 }
 
 void Cluster::refresh_entry(Link& link) {
@@ -119,7 +127,7 @@ SteadyTime Cluster::answers_due(SteadyTime dialled_by) const {
   SteadyTime due{0};
   for (const auto& link : links_)
     if (link->attempt && link->attempt->began <= dialled_by && link->attempt->awaits_answers())
-      due = std::max(due, link->attempt->began + step() * 3 / 2);
+      due = std::max(due, std::max(link->attempt->began, link->attempt->resolved) + step() * 3 / 2);
   return due;
 }
 
@@ -161,6 +169,13 @@ void Cluster::dial_next_address(Link& link) {
 }
 
 Error Cluster::says_nothing(const Link& link) {
+  if (link.attempt->greeting.empty() && link.attempt->handshakes == 0)
+    return not_connected(fmt::format("{} does not answer", link.name()));
+  if (link.attempt->greeting.empty())
+    return not_connected(
+        fmt::format("{} accepts connections and has not finished the TLS handshake: its machine may be overloaded, or "
+                    "it waits for a majority of its cluster",
+                    link.name()));
   return not_connected(
       fmt::format("{} accepts connections and does not answer: is it the native address of a broker? "
                   "A node of a cluster answers only when a majority has started",
@@ -168,11 +183,13 @@ Error Cluster::says_nothing(const Link& link) {
 }
 
 void Cluster::reached(Link& link, std::unique_ptr<broker::Stream> stream) {
-  if (!link.refusal) last_error_ = says_nothing(link);  // for who gives up before there is an answer
   if (!link.entry->tls()) return greet(link, std::move(stream));
+  ++link.attempt->handshakes;
+  if (!link.refusal) last_error_ = says_nothing(link);  // for who gives up before there is an answer
   Dialled done = [this, weak = std::weak_ptr(link.attempt),
                   &link](base::Result<std::unique_ptr<broker::Stream>> secure) {
     if (weak.expired()) return;
+    --link.attempt->handshakes;
     if (secure) return greet(link, std::move(*secure));
     const base::Error& why = secure.error();
     if (why.code == Errc::config || why.code == Errc::unsupported) return attempt_refused(link, why.message);
@@ -192,6 +209,7 @@ void Cluster::greet(Link& link, std::unique_ptr<broker::Stream> stream) {
   try {
     auto connection = std::make_shared<Connection>(runtime_, *this, std::move(stream), statistics_);
     link.attempt->greeting.push_back(connection);
+    if (!link.refusal) last_error_ = says_nothing(link);
     connection->start(options_.name, line, link.attempt->deadline);
   } catch (const std::bad_alloc&) {
     attempt_failed(link, not_connected(fmt::format("there is no memory for a connection to {}", link.name())));

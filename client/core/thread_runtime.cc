@@ -8,6 +8,7 @@
 #include "client/core/library_thread.h"
 #include "client/core/runtime.h"
 #include "client/core/shared_loop.h"
+#include "protocol/transport/net/name_cache.h"
 #include "protocol/transport/net/resolve.h"
 #include "protocol/transport/net/tcp.h"
 #include "protocol/transport/net/tls.h"
@@ -20,6 +21,20 @@ thread_local const CallsBack* calls_back = nullptr;
 
 using Addresses = base::Result<std::vector<std::string>>;
 using Resolved = UniqueFunction<void(Addresses)>;
+
+/// The library's threads take no signals, and its loop has to be roused.
+broker::NameCache::LookUp look_up_for(std::shared_ptr<SharedLoop> loop) {
+  return [loop = std::move(loop)](const std::string& host, Resolved done) {
+    const auto answer = [loop, done = std::make_shared<Resolved>(std::move(done))](Addresses found) {
+      loop->post([done, found = std::move(found)] { (*done)(found); });
+    };
+    try {
+      start_thread([answer, host] { answer(broker::resolve_to_connect(host)); }).detach();
+    } catch (const std::exception& error) {
+      answer(fail(Errc::io_error, "the name '" + host + "' was not looked up, for want of a thread: " + error.what()));
+    }
+  };
+}
 
 class ThreadRuntime final : public Runtime {
  public:
@@ -55,16 +70,10 @@ class ThreadRuntime final : public Runtime {
   }
   void resolve(const std::string& host, Resolved done) override {
     if (broker::is_numeric_host(host)) return done(std::vector<std::string>{host});
-    const auto shared = std::make_shared<Resolved>(std::move(done));
-    try {
-      start_thread([loop = loop_, host, shared] {
-        loop->post(
-            [addresses = broker::resolve_to_connect(host), shared]() mutable { (*shared)(std::move(addresses)); });
-      }).detach();
-    } catch (const std::exception& error) {
-      (*shared)(
-          fail(Errc::io_error, "the name '" + host + "' was not looked up, for want of a thread: " + error.what()));
-    }
+    // The answer comes later, because the caller may only begin to wait for its connection after this call.
+    names_->resolve(host, [&loop = loop_->loop(), done = std::move(done)](Addresses found) mutable {
+      loop.defer([done = std::move(done), found = std::move(found)]() mutable { done(std::move(found)); });
+    });
   }
   UniqueFunction<void()> dial(const std::string& address, int port,
                               UniqueFunction<void(base::Result<std::unique_ptr<broker::Stream>>)> done) override {
@@ -93,6 +102,8 @@ class ThreadRuntime final : public Runtime {
  private:
   SeededRandom random_{os_seed()};
   const std::shared_ptr<SharedLoop> loop_;
+  const std::shared_ptr<broker::NameCache> names_ =
+      std::make_shared<broker::NameCache>(loop_->loop(), look_up_for(loop_), broker::NameCache::kForNodes);
   std::atomic<bool> ended_{false};
   LibraryThread thread_{[loop = loop_] { loop->run(); }};
 };

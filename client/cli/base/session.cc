@@ -70,6 +70,10 @@ std::string advice_for(const Error& error) {
     case ErrorCode::unknown_topic: return "`sluice topic list` shows the topics; `sluice topic create NAME` makes one";
     case ErrorCode::topic_exists: return "`sluice topic describe NAME` shows it, `sluice topic alter NAME` changes it";
     case ErrorCode::not_connected:
+      if (error.message.find(" the name '") != std::string::npos)
+        return "check the broker's name, and the name servers in /etc/resolv.conf; `getent hosts NAME` tries them";
+      if (error.message.find(" has not finished the TLS handshake") != std::string::npos)
+        return "try again; on the broker's machine, look at the load and at `sudo sluice status`";
       return "check that the broker runs there, and that this is its native address (port 4150, unless --native-listen "
              "says otherwise; Kafka's is another one)";
     case ErrorCode::timed_out:

@@ -5,34 +5,25 @@
 #include <unistd.h>
 
 #include <cstring>
-#include <deque>
-#include <mutex>
 #include <utility>
 
-#include "protocol/base/start_thread.h"
 #include "protocol/transport/net/event_loop.h"
-#include "protocol/transport/net/resolve.h"
+#include "protocol/transport/net/name_cache.h"
 
 namespace sluice::broker {
 namespace {
 
 class SystemResolver final : public HostResolver {
  public:
-  explicit SystemResolver(EventLoop& loop) : loop_(loop) { way_back_->resolver = this; }
-  SystemResolver(const SystemResolver&) = delete;
-  SystemResolver& operator=(const SystemResolver&) = delete;
-  ~SystemResolver() override {
-    for (const auto& [host, name] : names_)
-      if (name.timer != 0) loop_.cancel(name.timer);
-    const std::lock_guard lock(way_back_->mutex);
-    way_back_->resolver = nullptr;
-  }
+  explicit SystemResolver(EventLoop& loop)
+      : names_(std::make_shared<NameCache>(loop, system_look_up(loop), NameCache::kForServices)) {}
 
   void resolve(const std::set<std::string>& names, UniqueFunction<void(Found)> done) override {
     if (names.empty()) return done({});
     const auto asker = std::make_shared<Asker>(Asker{names.size(), std::move(done)});
-    for (const std::string& host : names) ask(host, asker);
-    start_queued();
+    for (const std::string& host : names)
+      names_->resolve(host,
+                      [asker, host](NameCache::Addresses found) { asker->take(host, found.value_or(Addresses())); });
   }
 
   /// Connecting a UDP socket sends nothing. Binding alone proves nothing on a machine with ip_nonlocal_bind.
@@ -56,8 +47,6 @@ class SystemResolver final : public HostResolver {
 
  private:
   using Addresses = std::vector<std::string>;
-  static constexpr std::size_t kMostNames = 20'000, kMostWaiting = 100'000, kMostThreads = 8, kMostAddresses = 16;
-  static constexpr Nanos kFreshFor = std::chrono::seconds(5), kLongestWait = std::chrono::seconds(2);
 
   struct Asker {
     std::size_t names = 0;
@@ -69,81 +58,8 @@ class SystemResolver final : public HostResolver {
       if (found.size() == names) done(std::exchange(found, {}));
     }
   };
-  struct Name {
-    Addresses addresses;
-    SteadyTime fresh_until{0};
-    bool looking = false;      ///< it is in queued_, or has a thread
-    Clock::TimerId timer = 0;  ///< askers wait only while it runs
-    std::vector<std::shared_ptr<Asker>> askers;
-  };
-  /// Nothing can interrupt a look-up, so its thread may outlive the resolver.
-  struct WayBack {
-    std::mutex mutex;
-    SystemResolver* resolver = nullptr;
-  };
 
-  void ask(const std::string& host, const std::shared_ptr<Asker>& asker) {
-    if (names_.size() >= kMostNames && !names_.contains(host)) {
-      if (2 * queued_.size() > kMostNames) return asker->take(host, {});
-      std::erase_if(names_, [](const auto& entry) { return !entry.second.looking; });
-    }
-    Name& name = names_[host];
-    if (!name.looking && loop_.steady() >= name.fresh_until) {
-      name.looking = true;
-      name.timer = loop_.call_after(kLongestWait, [this, host] { answer(host); });
-      queued_.push_back(host);
-    }
-    if (name.timer == 0 || waiting_ == kMostWaiting) return asker->take(host, name.addresses);
-    ++waiting_;
-    name.askers.push_back(asker);
-  }
-
-  void start_queued() {
-    while (!queued_.empty() && threads_ < kMostThreads) {
-      const std::string host = std::move(queued_.front());
-      queued_.pop_front();
-      auto thread = start_thread([back = way_back_, host] { look_up_and_post(back, host); });
-      threads_ += thread ? 1 : 0;
-      thread ? thread->detach() : looked_up(host, names_.at(host).addresses);
-    }
-  }
-
-  static void look_up_and_post(const std::shared_ptr<WayBack>& back, const std::string& host) {
-    Addresses found = resolve_to_connect(host).value_or(Addresses());
-    if (found.size() > kMostAddresses) found.resize(kMostAddresses);
-    const std::lock_guard lock(back->mutex);
-    if (back->resolver == nullptr) return;
-    back->resolver->loop_.post([back, host, found = std::move(found)] {
-      SystemResolver* const self = back->resolver;
-      if (self == nullptr) return;
-      --self->threads_;
-      self->looked_up(host, found);
-      self->start_queued();
-    });
-  }
-
-  void looked_up(const std::string& host, Addresses addresses) {
-    Name& name = names_.at(host);
-    name.addresses = std::move(addresses);
-    name.fresh_until = loop_.steady() + kFreshFor;
-    name.looking = false;
-    if (name.timer != 0) loop_.cancel(name.timer);
-    answer(host);
-  }
-
-  void answer(const std::string& host) {
-    Name& name = names_.at(host);
-    name.timer = 0;
-    waiting_ -= name.askers.size();
-    const Addresses addresses = name.addresses;  // an asker may ask again, and so remove the name
-    for (const auto& asker : std::exchange(name.askers, {})) asker->take(host, addresses);
-  }
-
-  EventLoop& loop_;
-  const std::shared_ptr<WayBack> way_back_ = std::make_shared<WayBack>();
-  std::map<std::string, Name> names_;
-  std::deque<std::string> queued_;
-  std::size_t threads_ = 0, waiting_ = 0;
+  const std::shared_ptr<NameCache> names_;
 };
 
 }  // namespace

@@ -26,7 +26,7 @@ class HostResolver {
   virtual bool is_own(const std::string& address) const = 0;
 };
 
-/// It keeps a result for 5 seconds. A caller waits for 2 seconds at most, and then gets the last known addresses.
+/// It has a NameCache with the rules for services.
 std::unique_ptr<HostResolver> make_host_resolver(EventLoop& loop);
 
 }  // namespace sluice::broker

@@ -13,7 +13,6 @@
 #include <memory>
 
 #include "protocol/base/log.h"
-#include "protocol/base/start_thread.h"
 #include "protocol/transport/net/address.h"
 
 namespace sluice::broker {
@@ -63,7 +62,8 @@ Result<std::vector<std::string>> resolve_to_connect(const std::string& host) {
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
   if (const int status = ::getaddrinfo(host.c_str(), nullptr, &hints, &found); status != 0)
-    return fail(Errc::config, "the name '" + host + "' does not resolve: " + ::gai_strerror(status));
+    return fail(status == EAI_NONAME || status == EAI_NODATA ? Errc::config : Errc::not_ready,
+                "the name '" + host + "' does not resolve: " + ::gai_strerror(status));
   const std::unique_ptr<addrinfo, void (*)(addrinfo*)> all(found, ::freeaddrinfo);
   std::vector<std::string> addresses;
   for (const addrinfo* info = all.get(); info != nullptr; info = info->ai_next)
@@ -83,25 +83,6 @@ std::string full_host_name() {
   const std::unique_ptr<addrinfo, void (*)(addrinfo*)> info(found, ::freeaddrinfo);
   const std::string_view full = info->ai_canonname == nullptr ? "" : info->ai_canonname;
   return full.starts_with(name.data()) ? std::string(full) : name.data();
-}
-
-Result<std::string> NameCache::next_address(const std::string& host) {
-  if (is_numeric_host(host)) return host;
-  const std::lock_guard lock(mutex_);
-  Name& name = names_[host];
-  if (!name.looking) {
-    auto thread = start_thread([self = shared_from_this(), host] {
-      auto found = resolve_to_connect(host);
-      const std::lock_guard inner(self->mutex_);
-      Name& same = self->names_[host];
-      same.looking = false;
-      found ? void(same.addresses = std::move(*found)) : void(same.error = std::move(found.error()));
-    });
-    name.looking = thread.has_value();
-    thread ? thread->detach() : void(name.error = thread.error());
-  }
-  if (name.addresses.empty()) return fail(name.error);
-  return name.addresses[name.uses++ % name.addresses.size()];
 }
 
 Result<std::vector<std::string>> resolve_to_listen(const std::string& host) {

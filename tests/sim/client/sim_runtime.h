@@ -29,6 +29,7 @@ class SimRuntime final : public Runtime, sluice_detail::Driver {
   void set_addresses(const std::string& name, std::vector<std::string> addresses) {
     names_[name] = std::move(addresses);
   }
+  void delay_look_ups(Nanos delay) { look_up_delay_ = delay; }
 
   SimClock& clock() override { return clock_; }
   Random& random() override { return random_; }
@@ -39,7 +40,11 @@ class SimRuntime final : public Runtime, sluice_detail::Driver {
   std::weak_ptr<sluice_detail::Driver> driver() override { return driver_; }
   void resolve(const std::string& host, UniqueFunction<void(base::Result<std::vector<std::string>>)> done) override {
     const auto found = names_.find(host);
-    done(found == names_.end() ? std::vector<std::string>{host} : found->second);
+    auto answer = [done = std::move(done), addresses = found == names_.end()
+                                                           ? std::vector{host}
+                                                           : found->second]() mutable { done(addresses); };
+    if (look_up_delay_ == Nanos(0)) return answer();
+    clock_.call_after(look_up_delay_, std::move(answer));
   }
   UniqueFunction<void()> dial(const std::string& address, int port,
                               UniqueFunction<void(base::Result<std::unique_ptr<broker::Stream>>)> done) override;
@@ -67,6 +72,7 @@ class SimRuntime final : public Runtime, sluice_detail::Driver {
   SimClock clock_;
   Queue posted_, deferred_;
   std::map<std::string, std::vector<std::string>> names_;
+  Nanos look_up_delay_{0};
   const std::shared_ptr<sluice_detail::Driver> driver_{static_cast<sluice_detail::Driver*>(this),
                                                        [](sluice_detail::Driver*) {}};
 };
