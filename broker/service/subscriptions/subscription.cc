@@ -38,6 +38,12 @@ ActiveSubscription::~ActiveSubscription() = default;
 
 // ---- Topics and partitions ----
 
+bool ActiveSubscription::names(const std::string& topic, const TopicId& id) const {
+  return std::ranges::binary_search(request_.names, topic) ||
+         std::ranges::any_of(request_.partitions,
+                             [&](const auto& one) { return one.topic.name == topic || one.topic.id == id; });
+}
+
 bool ActiveSubscription::wants(const std::string& topic) const {
   if (!may_read(topic)) return false;
   if (std::ranges::binary_search(request_.names, topic)) return true;
@@ -131,6 +137,7 @@ void ActiveSubscription::topic_changed(const TopicInfo* topic, const std::string
     const bool is_deleted = topic == nullptr || topic->phase == TopicPhase::deleting || topic->id != id;
     if (is_deleted || !may_read(name)) {
       const Error why = is_deleted ? deleted(name) : unreadable(name);
+      if (!is_deleted && !sink_ && names(name, id)) early_denial_ = why;
       // The list is taken out first. Otherwise remove() would search it for each cursor.
       const std::vector<std::uint32_t> handles = std::exchange(topics_[id].cursors, {});
       for (const std::uint32_t handle : handles) remove(handle, why);

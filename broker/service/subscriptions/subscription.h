@@ -41,7 +41,8 @@ class ActiveSubscription final : public std::enable_shared_from_this<ActiveSubsc
   /// unknown_topic and other errors of a name or a single partition, limit_reached.
   Result<void> resolve();
   /// Looks up the offsets at which all cursors begin. Then calls `done` once, and never inside this call.
-  void place_all(UniqueFunction<void(std::vector<SubscribedPartition>)> done);
+  /// Errors: topic_unauthorized (the caller has lost a named topic meanwhile).
+  void place_all(UniqueFunction<void(Result<std::vector<SubscribedPartition>>)> done);
 
   // These functions are those of Subscription.
   void start(SubscriptionSink& sink);
@@ -104,6 +105,7 @@ class ActiveSubscription final : public std::enable_shared_from_this<ActiveSubsc
     bool done = false;
   };
 
+  bool names(const std::string& topic, const TopicId& id) const;
   bool wants(const std::string& topic) const;
   bool reads(RaftGroupId group) const {
     if (request_.watches_groups) return false;
@@ -150,6 +152,7 @@ class ActiveSubscription final : public std::enable_shared_from_this<ActiveSubsc
   const SubscribeRequest request_;
   Access rights_;  ///< of the caller, when they were last reviewed
   SubscriptionSink* sink_ = nullptr;
+  std::optional<Error> early_denial_;  ///< of a named topic, while there was no sink to tell
   bool ended_ = false, leaders_moved_ = false;
   std::set<RaftGroupId> groups_;  ///< of all subscribed partitions, also those at other nodes; it only grows
   std::size_t told_groups_ = 0;

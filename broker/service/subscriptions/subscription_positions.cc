@@ -100,11 +100,12 @@ ActiveSubscription::Cursor* ActiveSubscription::settle(const Located& located) {
   return cursor;
 }
 
-void ActiveSubscription::place_all(UniqueFunction<void(std::vector<SubscribedPartition>)> done) {
+void ActiveSubscription::place_all(UniqueFunction<void(Result<std::vector<SubscribedPartition>>)> done) {
   std::vector<std::uint32_t> handles;
   for (const auto& [handle, cursor] : cursors_) handles.push_back(handle);
   std::ranges::sort(handles);
   locate(std::move(handles), [this, done = std::move(done)](std::vector<Located> all) mutable {
+    if (early_denial_) return done(fail(*early_denial_));
     std::vector<SubscribedPartition> partitions;
     for (const Located& located : all) {
       Cursor* const cursor = settle(located);

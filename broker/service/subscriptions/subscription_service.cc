@@ -72,8 +72,9 @@ void SubscriptionService::subscribe(SubscribeRequest request, UniqueFunction<voi
   // The callback owns the hold from here on. If the callback is dropped, the subscription ends.
   auto hold = std::make_unique<SubscriptionHold>(active);
   active->place_all(
-      [hold = std::move(hold), done = std::move(done)](std::vector<SubscribedPartition> partitions) mutable {
-        done(SubscribeResult{std::move(hold), std::move(partitions)});
+      [hold = std::move(hold), done = std::move(done)](Result<std::vector<SubscribedPartition>> partitions) mutable {
+        if (!partitions) return done(fail(partitions.error()));
+        done(SubscribeResult{std::move(hold), std::move(*partitions)});
       });
 }
 
