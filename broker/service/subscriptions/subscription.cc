@@ -55,7 +55,6 @@ ActiveSubscription::Cursor& ActiveSubscription::add_cursor(const TopicInfo& topi
   const std::uint32_t handle = next_handle_++;
   Cursor& cursor = cursors_[handle];
   cursor.handle = handle;
-  cursor.topic = topic.name;
   cursor.id = {topic.id, partition};
   cursor.group = topic.partitions[static_cast<std::size_t>(partition.value)].group;
   cursor.memory = topic.settings.storage == TopicStorage::memory;

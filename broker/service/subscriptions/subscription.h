@@ -66,7 +66,6 @@ class ActiveSubscription final : public std::enable_shared_from_this<ActiveSubsc
  private:
   struct Cursor {
     std::uint32_t handle = 0;
-    std::string topic;
     PartitionId id;
     RaftGroupId group;
     bool memory = false;
@@ -122,7 +121,7 @@ class ActiveSubscription final : public std::enable_shared_from_this<ActiveSubsc
   Cursor& add_cursor(const TopicInfo& topic, PartitionIndex partition, const StartPosition& from);
   Cursor* find(std::uint32_t handle);
   void remove(std::uint32_t handle, const Error& why);
-  static SubscribedPartition describe(const Cursor& cursor, const LocateResult& at);
+  SubscribedPartition describe(const Cursor& cursor, const LocateResult& at) const;
 
   /// Looks up the offsets of the cursors' new positions.
   void locate(std::vector<std::uint32_t> handles, UniqueFunction<void(std::vector<Located>)> done);

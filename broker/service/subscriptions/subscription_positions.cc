@@ -57,10 +57,10 @@ void locate_local(ServiceContext& owner, const PartitionRoute& to, const LocateP
 
 }  // namespace
 
-SubscribedPartition ActiveSubscription::describe(const Cursor& cursor, const LocateResult& at) {
+SubscribedPartition ActiveSubscription::describe(const Cursor& cursor, const LocateResult& at) const {
   SubscribedPartition told;
   told.handle = cursor.handle;
-  told.topic = cursor.topic;
+  told.topic = topics_.at(cursor.id.topic).name;
   told.topic_id = cursor.id.topic;
   told.partition = cursor.id.index;
   told.offset = cursor.offset;
