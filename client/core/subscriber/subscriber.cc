@@ -328,7 +328,8 @@ void Subscriber::Impl::event(const pb::SubscriptionEvent& told) {
 // ---- Refusals: a topic is gone, or the user may not read it ----
 
 void Subscriber::Impl::refused(const Error& error, const std::string& denied_topic) {
-  if (back_to_leave_) return closed();
+  if (back_to_leave_ && !error.retriable) return closed();
+  back_to_leave_ = false;  // it tries again until the time of close() is over
   drop_sessions();
   if (error.code == ErrorCode::not_leader) {
     core->cluster.follow_nodes();

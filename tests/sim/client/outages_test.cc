@@ -6,7 +6,16 @@ namespace {
 
 using namespace std::chrono_literals;
 
-class ClientOutages : public SpreadCluster {};
+class ClientOutages : public SpreadCluster {
+ protected:
+  NodeId leader_of(std::int32_t partition) { return view().leadership(group_of("t", partition)).leader; }
+  void lead_at(NodeId node) {
+    if (leader_of(0) == node) return;
+    ASSERT_TRUE(machine(leader_of(0)).life()->replica(group_of("t", 0)).hand_over(node));
+    ASSERT_TRUE(runs_until([&] { return leader_of(0) == node; }));
+    run_for(100ms);
+  }
+};
 
 TEST_F(ClientOutages, ASlowLookUpOnlyDelaysTheConnection) {
   add_nodes(1);
@@ -16,6 +25,27 @@ TEST_F(ClientOutages, ASlowLookUpOnlyDelaysTheConnection) {
   ASSERT_FALSE(early);
   EXPECT_NE(early.error().message.find("look-up of the name 'machine-1'"), std::string::npos);
   EXPECT_TRUE(outcome_of(process.client.admin().list_topics({}, 11s)));
+}
+
+TEST_F(ClientOutages, AClosingMemberGivesItsClaimBackAfterTwoChangesOfLeader) {
+  settings_.cluster_hand_back_ms = 10'000;  // only the test moves the leader
+  grow_to(3);
+  create("t", 1);
+  const Process& process = add_process();
+  const Subscriber member = *outcome_of(process.client.subscribe({.topics = {"t"}, .queue_group = "q"}));
+  for (const int node : {3, 2}) lead_at(NodeId(node));  // it is now connected to both
+  publish("t", 0);
+  ASSERT_TRUE(outcome_of(member.wait()));
+  const Subscriber other = *outcome_of(add_process().client.subscribe({.topics = {"t"}, .queue_group = "q"}));
+  run_for(1s);
+  for (const int node : {3, 2}) network_.block(process.owner(), machine(NodeId(node)).owner());
+  lead_at(NodeId(3));
+  const Pending<void> closed = member.close();
+  lead_at(NodeId(1));
+  network_.unblock(process.owner(), machine(NodeId(3)).owner());
+  ASSERT_TRUE(outcome_of(closed));
+  const auto batch = outcome_of(other.next(30s));
+  EXPECT_TRUE(batch && batch->size() == 1);
 }
 
 }  // namespace
