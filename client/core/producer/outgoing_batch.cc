@@ -96,6 +96,7 @@ std::byte* OutgoingBatch::room(std::size_t size) {
 }
 
 void OutgoingBatch::add(const Message& message, std::int64_t timestamp_ms) {
+  bound |= message.key.has_value() || message.partition >= 0;
   if (count_ == 0) base_ms_ = timestamp_ms;
   max_ms_ = std::max(max_ms_, timestamp_ms);
   const std::uint64_t time_delta = zigzag(timestamp_ms - base_ms_);
@@ -169,7 +170,7 @@ void OutgoingBatch::reuse() {
   attempts = 0;
   first_at = SteadyTime(0);
   charged = true;
-  sealed_ = ambiguous = outstanding = false;
+  sealed_ = bound = ambiguous = outstanding = false;
 }
 
 }  // namespace sluice

@@ -50,6 +50,7 @@ class OutgoingBatch {
   std::uint64_t number = 0;      ///< ascends as batches are begun
   std::uint64_t generation = 0;  ///< flushes before it was begun
   SteadyTime first_at{0};        ///< when the loop first saw it
+  bool bound = false;            ///< a message has a key or names the partition
   bool ambiguous = false;        ///< it may have been appended
   bool outstanding = false;      ///< an answer is waited for
   bool charged = true;           ///< its bytes count as buffered

@@ -91,7 +91,7 @@ struct Producer::Impl final : ClusterObserver, std::enable_shared_from_this<Prod
     bool has(std::int32_t partition) const { return count != 0 && partition < count; }
     /// Whether `sticky` has no leader, while another partition has one.
     bool is_stuck() const;
-    /// Takes the next partition for messages without a key. Batches stay where they are, so none is appended twice.
+    /// Takes the next partition for messages without a key.
     void move_on();
   };
 
@@ -169,6 +169,7 @@ struct Producer::Impl final : ClusterObserver, std::enable_shared_from_this<Prod
   bool refuse_unplaced(Topic& topic);
   void place(Topic& topic);
   void adopt(Topic& topic, const TopicLayout& layout);  ///< lock
+  void move_unbound(Topic& topic);                      ///< lock
   /// The batches that one node gets in this turn.
   struct Parcel {
     ConnectionPtr connection;

@@ -59,6 +59,20 @@ void Producer::Impl::adopt(Topic& topic, const TopicLayout& layout) {
     topic.sticky = static_cast<std::int32_t>(core_->runtime->random().below(partitions));
   topic.unserved = layout.unserved;
   if (topic.is_stuck()) topic.move_on();
+  if (std::ssize(topic.unserved) < topic.count) move_unbound(topic);
+}
+
+/// Batches that any partition may take leave those without a leader. A batch that was sent stays, because it could
+/// otherwise be appended twice.
+void Producer::Impl::move_unbound(Topic& topic) {
+  Partition& target = *topic.partitions[static_cast<std::size_t>(topic.sticky)];
+  for (const std::int32_t index : topic.unserved)
+    std::erase_if(topic.partitions[static_cast<std::size_t>(index)]->waiting, [&](const OutgoingBatchPtr& batch) {
+      if (batch->bound) return false;
+      target.waiting.insert(std::ranges::upper_bound(target.waiting, batch->number, {}, &OutgoingBatch::number), batch);
+      list(target);
+      return true;
+    });
 }
 
 bool Producer::Impl::Topic::is_stuck() const {

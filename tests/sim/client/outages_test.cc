@@ -48,5 +48,25 @@ TEST_F(ClientOutages, AClosingMemberGivesItsClaimBackAfterTwoChangesOfLeader) {
   EXPECT_TRUE(batch && batch->size() == 1);
 }
 
+TEST_F(ClientOutages, UnsentBatchesWithoutKeysLeaveAPartitionWithoutALeader) {
+  grow_to(5);
+  create("t", 8);
+  const Process& process = add_process();
+  std::vector<Producer> producers;
+  for (int nth = 0; nth < 32; ++nth) {  // each begins at a random partition
+    producers.push_back(process.client.producer({.linger = 10s}));
+    ASSERT_TRUE(producers.back().send("t", {.value = "v"}));
+  }
+  run_for(100ms);
+  std::int32_t lost = 0;
+  while (group_of("t", lost) == broker::kControllerGroup) ++lost;
+  std::vector<NodeId> members = view().group_row(group_of("t", lost))->members;
+  std::erase(members, NodeId(1));
+  for (const NodeId node : {members[0], members[1]}) machine(node).die(false);
+  EXPECT_TRUE(runs_until([&] {
+    return std::ranges::all_of(producers, [](const Producer& one) { return one.statistics().delivered == 1; });
+  }));
+}
+
 }  // namespace
 }  // namespace sluice::client::sim
