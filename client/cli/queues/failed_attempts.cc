@@ -33,18 +33,20 @@ bool FailedAttempts::follow(const Admin& admin, const std::string& queue) {
     asked_.swap(added_);
   }
   for (Attempt& one : asked_)
-    if (one.outcome) one.state = admin.job(queue, one.job, kJobStatePatience);
+    if (one.outcome || one.outcome.error().code == ErrorCode::lease_lost)
+      one.state = admin.job(queue, one.job, kJobStatePatience);
   return !asked_.empty();
 }
 
 std::string FailedAttempts::report(Attempt& attempt) {
-  if (!attempt.state)
-    return fmt::format("sluice: the outcome of job {} is not confirmed: {}\n", attempt.job,
-                       visible(attempt.outcome.error().message));
-  const auto told = attempt.state->get();
-  if (!told || told->state != "dead" || told->attempts != attempt.number) return "";
-  ++dead_;
-  return fmt::format("sluice: job {} is dead, because attempt {} was its last\n", attempt.job, attempt.number);
+  if (attempt.state)
+    if (const auto told = attempt.state->get(); told && told->state == "dead" && told->attempts == attempt.number) {
+      ++(attempt.outcome ? dead_retried_ : dead_lost_);
+      return fmt::format("sluice: job {} is dead, because attempt {} was its last\n", attempt.job, attempt.number);
+    }
+  if (attempt.outcome) return "";
+  return fmt::format("sluice: the outcome of job {} is not confirmed: {}\n", attempt.job,
+                     visible(attempt.outcome.error().message));
 }
 
 }  // namespace sluice::cli

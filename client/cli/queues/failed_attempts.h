@@ -17,7 +17,9 @@ class FailedAttempts {
   void add(std::string job, std::uint32_t attempt, Result<void> outcome);
   /// Asks, and prints the answers that have come. Returns whether some are missing. It does not wait for them.
   bool follow(const Admin& admin, const std::string& queue);
-  std::uint64_t dead() const { return dead_; }
+  /// The dead jobs that the worker has counted as retried, and as lost.
+  std::uint64_t dead_retried() const { return dead_retried_; }
+  std::uint64_t dead_lost() const { return dead_lost_; }
 
  private:
   struct Attempt {
@@ -30,7 +32,7 @@ class FailedAttempts {
 
   std::mutex mutex_;  ///< guards added_
   std::list<Attempt> added_, asked_;
-  std::uint64_t dead_ = 0;
+  std::uint64_t dead_retried_ = 0, dead_lost_ = 0;
 };
 
 }  // namespace sluice::cli

@@ -69,8 +69,10 @@ bool JobRuns::settle(const Job& job, const Result<JobProgram::Ending>& ending) {
     if (!ending) start_failure_ = ending.error();
     if (!ending || (killed_ && !ending->status)) return false;
   }
+  const auto note_failure = [failures = failures_, id = job.id(), attempt = job.attempt()](
+                                const Result<void>& outcome) { failures->add(id, attempt, outcome); };
   if (!ending->status) {
-    job.retry("the lease was not renewed, so `sluice work` killed the program");
+    job.retry("the lease was not renewed, so `sluice work` killed the program", {}, note_failure);
     agent::note_briefly(fmt::format("job {} has lost its lease, so its program was killed", job.id()));
     return true;
   }
@@ -85,10 +87,7 @@ bool JobRuns::settle(const Job& job, const Result<JobProgram::Ending>& ending) {
   if (is_dead)
     job.reject(ending->reason);
   else
-    job.retry(ending->reason, {},
-              [failures = failures_, id = job.id(), attempt = job.attempt()](const Result<void>& outcome) {
-                failures->add(id, attempt, outcome);
-              });
+    job.retry(ending->reason, {}, note_failure);
   // Under `service run --logs`, these fields put the line into the job's trace.
   const auto context = telemetry::parse_traceparent(job.record().traceparent().value_or(""));
   agent::note_briefly(fmt::format("job {} {} attempt {}: {}{}", job.id(), is_dead ? "is dead after" : "has failed in",

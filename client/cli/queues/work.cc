@@ -157,11 +157,13 @@ Result<void> Working::wind_down() const {
 
 int Working::report(const Result<void>& closed) const {
   const WorkerStatistics counts = worker_.statistics();
-  const std::uint64_t used_up = runs_->failures().dead();
+  const std::uint64_t used_up = runs_->failures().dead_retried(), expired = runs_->failures().dead_lost();
+  const std::uint64_t failed = counts.retried - used_up;
   std::string summary = count_of(counts.done, "job") + " done";
   for (const auto& [count, what] :
-       {std::pair(counts.retried - used_up, "failed"), std::pair(counts.rejected + used_up, "dead"),
-        std::pair(counts.postponed, "given back"), std::pair(counts.lost, "without a confirmed outcome")})
+       {std::pair(failed, failed == 1 ? "failed attempt" : "failed attempts"),
+        std::pair(counts.rejected + used_up + expired, "dead"), std::pair(counts.postponed, "given back"),
+        std::pair(counts.lost - expired, "without a confirmed outcome")})
     if (count != 0) summary += fmt::format(", {} {}", count_text(count), what);
   agent::note_briefly(summary);
   if (const auto failure = runs_->start_failure()) {

@@ -58,7 +58,7 @@ class Programs(QueueTest):
         done = self.drain('eval "$(cat)"', "--parallel", "3")
         self.assertEqual({job["record"]["value"]: (job["state"], job["reason"]) for job in self.jobs()}, ends)
         self.assertEqual(done.err.count("\0"), 5_000_000)
-        self.assertTrue(done.err.endswith("1 job done, 5 failed, 1 dead\n"), done.err[-200:])
+        self.assertTrue(done.err.endswith("1 job done, 5 failed attempts, 1 dead\n"), done.err[-200:])
 
     def test_processes_that_a_program_leaves_behind_end_with_its_job(self):
         self.queue(jobs=["a"])
@@ -88,7 +88,11 @@ class Programs(QueueTest):
 
     def test_the_last_attempt_is_reported_as_a_death(self):
         self.queue("attempts=3", "backoff=none", jobs="a")
-        self.assertRegex(self.drain("false").err, "(?s)mail/0/0 is dead, because attempt 3 .* 2 failed, 1 dead\n$")
+        self.assertRegex(self.drain("false").err, "(?s)mail/0/0 is dead, because attempt 3 .* 2 failed attempts, 1 dead\n$")
+
+    def test_a_last_attempt_that_times_out_is_a_death(self):
+        self.queue("attempts=1", "lease=1s", "timeout=1s", jobs="a")
+        self.assertRegex(self.drain("sleep 600").err, "(?s)mail/0/0 is dead, because attempt 1 .*0 jobs done, 1 dead\n$")
 
     def test_a_worker_says_that_it_has_added_a_topic(self):
         self.queue()
