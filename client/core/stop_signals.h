@@ -2,6 +2,7 @@
 //
 // Invariants: the handlers are installed while one object lives, and the earlier ones come back after the last. The
 // descriptor stays readable after a signal. A second signal ends the process, and so does one in the child of a fork().
+// Signals that come together count as one.
 // Thread safety: every thread. Owner: Core.
 #pragma once
 

@@ -134,6 +134,13 @@ TEST_F(HandlersTest, SigtermEndsAServiceBehindThePresentRecord) {
   EXPECT_EQ(std::signal(SIGTERM, SIG_DFL), SIG_DFL) << "the earlier handler is back";
 }
 
+TEST_F(HandlersTest, TwoSignalsThatComeTogetherCountAsOne) {
+  const Client service = broker_.client();
+  need(service.stop_on_signals());
+  for (int nth = 0; nth < 2; ++nth) ASSERT_EQ(std::raise(SIGTERM), 0);
+  need(service.run(60s));
+}
+
 TEST_F(HandlersTest, RunEndsWithTheErrorOfASubscription) {
   const Client service = logging_client();
   join(service, {.instance = "pod-1", .on_record = [](const Record&) { return Result<void>(); }});
