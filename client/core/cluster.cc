@@ -144,9 +144,9 @@ void Cluster::admit(Connection& connection) {
     principal_ = told.empty() ? kAnonymousPrincipal : std::string_view(told);
   }
   // The end of an outage has the level of its warning.
-  const bool again = lost_nodes_.erase(connection.node()) != 0 || lost_one_;
-  log(again ? LogLevel::warn : LogLevel::info,
-      fmt::format("connected to node {} at {}{}", connection.node().value, connection.peer(), again ? " again" : ""));
+  const bool was_lost = lost_nodes_.erase(connection.node()) != 0, again = was_lost || lost_one_;
+  log(again ? LogLevel::warn : LogLevel::info, fmt::format("connected to node {} at {}{}", connection.node().value,
+                                                           connection.peer(), was_lost ? " again" : ""));
   take_nodes(connection.welcome().nodes());
   // Others wait about as long as this client would before they try to connect again.
   // A node that returns has no services yet, even if this client has used other nodes meanwhile.

@@ -186,7 +186,7 @@ TEST_F(RecordLoopTest, TheLogNamesAMissingTopicAndARecoveryButNoRebalance) {
   EXPECT_EQ(warnings(""), 1);
   broker_.stop();
   broker_.start();
-  EXPECT_TRUE(warns("resumed"));
+  EXPECT_TRUE(warns("resumed 'orders' and 1 more"));
 }
 
 }  // namespace

@@ -400,9 +400,16 @@ bool Subscriber::Impl::continue_without(const std::string& topic, const Error& d
 }
 
 namespace {
-std::string place_of(const SubscriptionNotice& told) {
+std::string subscribed_topics_text(const SubscribeOptions& options) {
+  std::set<std::string_view> names(options.topics.begin(), options.topics.end());
+  for (const PartitionStart& one : options.partitions) names.insert(one.partition.topic);
+  if (names.empty()) return "";
+  return fmt::format(" '{}'{}", *names.begin(), names.size() == 1 ? "" : fmt::format(" and {} more", names.size() - 1));
+}
+
+std::string place_of(const SubscriptionNotice& told, const SubscribeOptions& options) {
   using Kind = SubscriptionNotice::Kind;
-  if (told.kind == Kind::suspended || told.kind == Kind::resumed) return "";
+  if (told.kind == Kind::suspended || told.kind == Kind::resumed) return subscribed_topics_text(options);
   std::string place = fmt::format(" '{}' partition {}", told.partition.topic, told.partition.partition);
   if (told.kind == Kind::joined && told.to >= 0) place += fmt::format(", from {}", told.to);
   if ((told.kind == Kind::reset && !told.leader_changed()) || told.kind == Kind::corrupt)
@@ -441,8 +448,8 @@ void Subscriber::Impl::notice(SubscriptionNotice told) {
   const bool routine =
       !told.why && (told.kind == Kind::joined || told.kind == Kind::leaving || told.kind == Kind::gone);
   core->cluster.log(routine ? LogLevel::info : LogLevel::warn,
-                    fmt::format("subscription: {}{}{}{}", kWhat[static_cast<std::size_t>(told.kind)], place_of(told),
-                                told.why ? ": " : "", told.why ? told.why->message : ""));
+                    fmt::format("subscription: {}{}{}{}", kWhat[static_cast<std::size_t>(told.kind)],
+                                place_of(told, options), told.why ? ": " : "", told.why ? told.why->message : ""));
 }
 
 }  // namespace sluice

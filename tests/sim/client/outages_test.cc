@@ -68,5 +68,19 @@ TEST_F(ClientOutages, UnsentBatchesWithoutKeysLeaveAPartitionWithoutALeader) {
   }));
 }
 
+TEST_F(ClientOutages, TheLogCallsOnlyALostNodeConnectedAgain) {
+  grow_to(3);
+  const auto lines = std::make_shared<std::string>();
+  ClientOptions options{.brokers = {"machine-2:4150"}};
+  options.log = [lines](LogLevel, std::string_view line) {
+    if (line.starts_with("connected")) *lines += line.ends_with("again") ? "again " : "new ";
+  };
+  const Admin asker = processes_.emplace_back(scheduler_, network_, 9, options).client.admin();
+  ASSERT_TRUE(outcome_of(asker.list_topics()));
+  machine(NodeId(2)).die(false);
+  ASSERT_TRUE(outcome_of(asker.list_topics()));
+  EXPECT_TRUE(lines->starts_with("new new ")) << *lines;
+}
+
 }  // namespace
 }  // namespace sluice::client::sim
