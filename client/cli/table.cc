@@ -51,6 +51,7 @@ Command whole_table(Session& session) {
                   {"list", "topic list"}, {"ls", "topic list"}, {"-G", "consume --group"}};
   root.foreign = {{"-X", "--broker HOST:PORT names the broker, and other settings are not needed"},
                   {"-Q", "`sluice consume TOPIC --from @TIME --count 1 --format '%p %o\\n'` finds an offset by time"},
+                  {"--json", "--output json writes JSON; consume, tail and produce have --format json"},
                   {"server", "`sluice status` tells how the broker is"},
                   {"logout", "`sluice context remove NAME` forgets a login"},
                   {"acl", "`sluice auth` works with users and rules"},

@@ -94,4 +94,13 @@ std::vector<std::string> in_our_words(const Command& root, std::vector<std::stri
   return ours;
 }
 
+bool names_kcat_decoder(const std::vector<std::string>& words) {
+  const auto is_decoder = [](const std::string& flag, const std::string& value) {
+    return flag == "-s" && (value == "avro" || value.starts_with("key=") || value.starts_with("value=") ||
+                            value.find_first_not_of("<>bBhHiIqQcs$ ") == std::string::npos);
+  };
+  return std::ranges::any_of(words, [](const std::string& word) { return word == "-C" || word == "-G"; }) &&
+         std::ranges::adjacent_find(words, is_decoder) != words.end();
+}
+
 }  // namespace sluice::cli

@@ -12,4 +12,7 @@ namespace sluice::cli {
 /// Unknown words are not changed: parse() reports them.
 std::vector<std::string> in_our_words(const Command& root, std::vector<std::string> words);
 
+/// Whether the words have the `-s` of kcat, which names a decoder. For nats and here, it names the broker.
+bool names_kcat_decoder(const std::vector<std::string>& words);
+
 }  // namespace sluice::cli

@@ -273,10 +273,16 @@ Parsed parse_ours(const Command& root, int argc, const char* const* argv) {
 }  // namespace
 
 Parsed parse(const Command& root, int argc, const char* const* argv) {
-  const std::vector<std::string> words = in_our_words(root, {argv + std::min(argc, 1), argv + argc});
+  const std::vector<std::string> typed(argv + std::min(argc, 1), argv + argc), words = in_our_words(root, typed);
   std::vector<const char*> ours = {root.name.c_str()};
   for (const std::string& word : words) ours.push_back(word.c_str());
-  return parse_ours(root, static_cast<int>(ours.size()), ours.data());
+  Parsed parsed = parse_ours(root, static_cast<int>(ours.size()), ours.data());
+  if (!parsed.help && parsed.command->name == "consume" && names_kcat_decoder(typed)) {
+    parsed.error = "-s names the broker here, and not a decoder as in kcat";
+    parsed.advice =
+        "leave it out: keys and values are written as they are, and --format json has binary ones in base64";
+  }
+  return parsed;
 }
 
 }  // namespace sluice::cli

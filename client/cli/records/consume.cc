@@ -354,6 +354,8 @@ Command consume_verb(Session& session) {
       known_as("--output,-f", {"--format", "F", "what to write of each record, or json ['%v\\n']", &given->format})};
   verb.aliases = {{"--from-beginning", ""}, {"-e", ""}, {"-q", ""}, {"-u", ""}, {"-J", "--format json"}};
   verb.foreign = {{"--isolation-level", "only committed records are read, unless --uncommitted is given"},
+                  {"--last", "--from -1 reads the last record of each partition"},
+                  {"-Z", "--format json writes null for a missing key or value"},
                   {"-K", "--format '%k:%v\\n' writes the keys, too"},
                   {"-D", "--format says what stands behind each record: '%v\\n'"},
                   {"--property", "--format says what is written: '%k %v\\n'"},

@@ -109,6 +109,8 @@ Command tail_verb(Session& session) {
       known_as("--output",
                {"--format", "F", "what to write of each record, as for `sluice consume`, or json", &given->format})};
   verb.aliases = {{"-f", ""}};  // tail always follows
+  verb.foreign = {{"--last", "`sluice consume TOPIC --from -1 --follow` begins with the last record of each partition"},
+                  {"--all", "--from start begins with the oldest record"}};
   verb.examples = {
       {"sluice tail 'orders.>'", "everything below orders, also topics that come later"},
       {"sluice tail orders payments --from @-1m --format json", "two topics as JSON, from a minute ago on"}};
