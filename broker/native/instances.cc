@@ -14,6 +14,10 @@
 namespace sluice::broker {
 namespace {
 
+/// A standing lapses after 12 to 15 seconds, and so no later than the lease of its instance.
+constexpr Nanos kSilenceTick = std::chrono::seconds(3);
+constexpr std::uint32_t kMostSilentTicks = 4;
+
 using native::FrameKind;
 
 constexpr Millis kUsualCheckInterval = std::chrono::seconds(5);
@@ -157,6 +161,7 @@ void NativeInstances::stand(const NativeCallPtr& call) {
   if (standings_.size() >= most && !standings_.contains(service))
     return call->fail(Errc::limit_reached,
                       fmt::format("a connection has at most {} standings, a fixed limit: connect again", most));
+  if (asked->renewed() && !std::exchange(counts_silence_, true)) count_silence();
   if (!holds(service)) {
     if (asked->has_available())
       standings_[service] = {asked->available(), asked->version()};
@@ -164,6 +169,23 @@ void NativeInstances::stand(const NativeCallPtr& call) {
       standings_.erase(service);
   }
   call->reply(FrameKind::done, native::pb::Done());
+}
+
+void NativeInstances::count_silence() {
+  session_.context().clock.call_after(kSilenceTick, [this, session = session_.weak_from_this()] {
+    if (session.expired()) return;
+    ++silent_ticks_;
+    count_silence();
+  });
+}
+
+/// A frozen program can't report that its instance has become suspect at another node.
+const ServerStanding* NativeInstances::standing(const std::string& service) const {
+  const auto found = standings_.find(service);
+  if (found == standings_.end()) return nullptr;
+  if (silent_ticks_ <= kMostSilentTicks || holds(service)) return &found->second;
+  static const ServerStanding silent{.available = false};
+  return &silent;
 }
 
 void NativeInstances::added(NativeCall& call, const std::string& key) {

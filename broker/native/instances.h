@@ -31,14 +31,12 @@ class NativeInstances {
   void stand(const NativeCallPtr& call);
   /// Every frame renews the leases.
   void heard() {
+    silent_ticks_ = 0;
     if (registrar_) registrar_->heard();
   }
   void end() { registrar_.reset(); }
   /// As ResponderSink::standing().
-  const ServerStanding* standing(const std::string& service) const {
-    const auto found = standings_.find(service);
-    return found == standings_.end() ? nullptr : &found->second;
-  }
+  const ServerStanding* standing(const std::string& service) const;
 
  private:
   struct Held {
@@ -51,6 +49,7 @@ class NativeInstances {
   void take(const InstanceNews& news);
   void tell(std::uint32_t id, InstanceNews::What what, InstanceState state);
   void update_standing(std::string_view service);
+  void count_silence();
   bool holds(const std::string& service) const;
 
   NativeSession& session_;
@@ -58,6 +57,8 @@ class NativeInstances {
   std::map<std::string, Held> held_;  ///< by key
   std::map<std::string, ServerStanding> standings_;
   std::size_t adding_ = 0;
+  bool counts_silence_ = false;
+  std::uint32_t silent_ticks_ = 0;  ///< since the last frame; a pause of the node counts as one
 };
 
 }  // namespace sluice::broker

@@ -157,6 +157,7 @@ void Registration::Impl::attach_later(const Error& why) {
 void Registration::Impl::ping_later() {
   ping_timer_ = core->runtime->clock().call_after(kLeasePing, [self = shared_from_this()] {
     self->ping_later();
+    self->core->standings->renew();
     if (self->connection_)
       self->connection_->ask(native::FrameKind::ping, native::pb::Ping(), {},
                              self->core->runtime->clock().steady() + kRegistryLimit,

@@ -10,6 +10,7 @@ namespace sluice {
 namespace {
 
 constexpr Nanos kStandingConfirmedWithin = std::chrono::milliseconds(500);
+constexpr Nanos kLeastRenewalPause = std::chrono::seconds(2), kRenewalLimit = std::chrono::minutes(1);
 constexpr std::size_t kMostEndedServices = 100;
 
 }  // namespace
@@ -62,6 +63,7 @@ void Standings::tell(Served& node, const std::string& service) {
   }
   native::pb::Standing frame;
   frame.set_service(service);
+  frame.set_renewed(true);
   if (const std::optional<Standing> standing = standing_of(service)) {
     const auto [told, is_new] = node.told.try_emplace(service);
     if (std::exchange(told->second, *standing) == *standing && !is_new) return;
@@ -72,6 +74,17 @@ void Standings::tell(Served& node, const std::string& service) {
   connection->ask(
       native::FrameKind::standing, frame, {}, runtime_.clock().steady() + kStandingConfirmedWithin,
       [self = shared_from_this(), number = sent_](const Result<native::Frame>&) { self->confirmed(number); });
+}
+
+void Standings::renew() {
+  const SteadyTime now = runtime_.clock().steady();
+  if (now < renew_again_) return;
+  renew_again_ = now + kLeastRenewalPause;
+  for (const Served& node : served_)
+    if (const ConnectionPtr connection = node.connection.lock();
+        connection && connection->ready() && !node.told.empty())
+      connection->ask(native::FrameKind::ping, native::pb::Ping(), {}, now + kRenewalLimit,
+                      [](const Result<native::Frame>&) {});
 }
 
 void Standings::when_told(UniqueFunction<void()> done) {

@@ -33,6 +33,8 @@ class Standings : public std::enable_shared_from_this<Standings> {
   void set(const std::string& service, std::uint64_t token, Standing standing, const Connection* home);
   /// A registration that no node has accepted leaves no trace.
   void remove(const std::string& service, std::uint64_t token, bool was_accepted);
+  /// Shows the other nodes that the program still runs. Each registration calls it when it renews its lease.
+  void renew();
   /// Calls `done` when the nodes have confirmed all changes so far, or have had their time. That may be inside this call.
   void when_told(UniqueFunction<void()> done);
 
@@ -53,6 +55,7 @@ class Standings : public std::enable_shared_from_this<Standings> {
   std::map<std::string, std::map<std::uint64_t, Registered>> services_;  ///< by the name in lower case, and the token
   std::deque<std::string> ended_;  ///< the latest services that have lost an instance
   std::vector<Served> served_;
+  SteadyTime renew_again_{0};
   std::uint64_t sent_ = 0;
   std::set<std::uint64_t> unconfirmed_;
   std::multimap<std::uint64_t, UniqueFunction<void()>> waiters_;  ///< by the last frame that they wait for

@@ -82,5 +82,27 @@ TEST_F(ClientOutages, TheLogCallsOnlyALostNodeConnectedAgain) {
   EXPECT_TRUE(lines->starts_with("new new ")) << *lines;
 }
 
+TEST_F(ClientOutages, OtherNodesSendNoRequestsToAFrozenProgram) {
+  grow_to(3);
+  const Process& server = add_process();
+  const auto instance = outcome_of(server.client.register_service({.name = "prices"}));
+  const auto service =
+      outcome_of(server.client.serve({.subject = "prices"}, [](Invocation asked) { asked.reply("1"); }));
+  ASSERT_TRUE(instance && service);
+  const Client& caller =
+      processes_.emplace_back(scheduler_, network_, 9, ClientOptions{.brokers = {"machine-2:4150"}}).client;
+  // Node 1 has the registration, and its leases do not run in this world.
+  network_.block(processes_.back().owner(), machine(NodeId(1)).owner());
+  const auto ask_after = [&](Nanos pause) {
+    run_for(pause);
+    const auto reply = outcome_of(caller.request({.subject = "prices"}, 2s));
+    return reply ? "answered" : std::string(error_name(reply.error().code));
+  };
+  EXPECT_EQ(ask_after(20s), "answered");
+  scheduler_.pause(server.owner(), scheduler_.now() + 20s);
+  EXPECT_EQ(ask_after(17s), "no_responders");
+  EXPECT_EQ(ask_after(5s), "answered");
+}
+
 }  // namespace
 }  // namespace sluice::client::sim
