@@ -1,4 +1,6 @@
 // A client meets slow name servers, lost leaders and pauses, in virtual time.
+#include <sluice/discovery.h>
+
 #include "tests/sim/client/spread_cluster.h"
 
 namespace sluice::client::sim {
@@ -102,6 +104,21 @@ TEST_F(ClientOutages, OtherNodesSendNoRequestsToAFrozenProgram) {
   scheduler_.pause(server.owner(), scheduler_.now() + 20s);
   EXPECT_EQ(ask_after(17s), "no_responders");
   EXPECT_EQ(ask_after(5s), "answered");
+}
+
+TEST_F(ClientOutages, AProgramThatWasRemovedInItsAbsenceStaysRemoved) {
+  grow_to(3);
+  const Process& program =
+      processes_.emplace_back(scheduler_, network_, 9, ClientOptions{.brokers = {"machine-2:4150"}});
+  const auto instance = outcome_of(program.client.register_service({.name = "prices", .id = "a"}));
+  ASSERT_TRUE(instance);
+  scheduler_.pause(program.owner(), scheduler_.now() + 5s);
+  network_.cut_all(program.owner());
+  run_for(2s);
+  ASSERT_TRUE(outcome_of(admin().remove_instance(instance->key())));
+  run_for(10s);
+  EXPECT_EQ(instance->state(), InstanceState::down);
+  EXPECT_TRUE(outcome_of(program.client.register_service({.name = "prices", .id = "a"})));
 }
 
 }  // namespace
