@@ -54,6 +54,7 @@ struct KeyValueWrite {
 ///
 /// A write completes when the view has it, and gives the new revision. After outcome_unknown or no_space it may be
 /// stored, even later. After other errors it is not: timed_out, unauthorized, unknown_topic, too_large, buffer_full.
+/// would_deadlock is no outcome of the write, but of a get() in a callback. The write goes on.
 class KeyValue {
  public:
   /// The longest time of a call; 0 = that of the client.

@@ -40,7 +40,8 @@ inline Error taken() {
 /// The error for a call that would wait on the library's thread, or in the child of a fork() for a call of the parent.
 inline Error would_deadlock() {
   return Error{ErrorCode::would_deadlock,
-               "waiting here would never end: this is a callback of the library, or the child of a fork()"};
+               "waiting here would never end: this is a callback of the library, or the child of a fork(). In a "
+               "callback only the wait has failed: a call that has begun goes on, and then() gets its outcome"};
 }
 
 /// Does the client's work: on the client's thread, or on a thread that
