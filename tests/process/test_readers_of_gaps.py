@@ -164,6 +164,13 @@ class Transactions(ReadersTest):
             self.ok("topic", "trim", "t", "--before", before, "--yes")
             self.assertEqual(self.offsets("t", "--uncommitted"), kept, before)
 
+    def test_ready_jobs_are_an_upper_bound_beside_markers(self):
+        self.transact("t")
+        self.ok("queue", "create", "q", "--topic", "t")
+        wait_until(lambda: b"at most" in self.ok("queue", "list").out, "the ready jobs")
+        self.assertRegex(self.ok("queue", "describe", "q").out, rb"at most \d ready")
+        self.assertTrue(self.api.read("queues")["jobs"]["has_gaps"])
+
     def test_counts_are_upper_bounds_while_the_log_has_markers(self):
         self.transact("t").abort_transaction(30)
         self.await_end("t", 8)

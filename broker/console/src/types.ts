@@ -395,6 +395,7 @@ export interface JobSums extends JobCounts {
   purged: number;
   expired: number;
   lost: number;
+  has_gaps: boolean;
   oldest_ready_ms: number | null;
   next_due_in_ms: number | null;
   spool_bytes: number;

@@ -19,9 +19,18 @@ JsonText queue_cause_json(const QueueCause& cause) {
                            {"job", cause.job.empty() ? JsonText() : JsonText(cause.job)}});
 }
 
-JsonText job_sums_json(const JobSums& jobs) {
+/// Ready jobs include the unread offsets, and some of these may have no record.
+bool counts_gaps(const QueueFigures& queue, const Figures& figures, const Access& rights) {
+  return std::ranges::any_of(figures.topics, [&](const TopicFigures& topic) {
+    const JobSums* const jobs = topic.has_gaps ? queue.in_topic(topic.name) : nullptr;
+    return jobs != nullptr && jobs->ready > 0 && may_see_topic(rights, topic.name);
+  });
+}
+
+JsonText job_sums_json(const JobSums& jobs, bool has_gaps) {
   return JsonText::object({{"complete", jobs.is_whole()},
                            {"ready", jobs.ready},
+                           {"has_gaps", has_gaps},
                            {"running", jobs.running},
                            {"waiting", jobs.waiting},
                            {"blocked", jobs.blocked},
@@ -39,11 +48,11 @@ JsonText job_sums_json(const JobSums& jobs) {
 }
 
 /// The list and the page of a queue share these.
-JsonText queue_json(const QueueFigures& queue, const JobSums& jobs) {
+JsonText queue_json(const QueueFigures& queue, const JobSums& jobs, bool has_gaps) {
   return JsonText::object({{"name", queue.name},
                            {"paused", queue.rules.paused},
                            {"worker_count", queue.workers},
-                           {"jobs", job_sums_json(jobs)},
+                           {"jobs", job_sums_json(jobs, has_gaps)},
                            {"causes", JsonText::list(causes_of(queue, jobs), queue_cause_json)}});
 }
 
@@ -92,7 +101,7 @@ void reply_with_queue(ApiCall& call, const DescribedQueue& described, const Figu
     jobs.done_a_second = rates.done_a_second;
     jobs.failed_a_second = rates.failed_a_second;
   }
-  call.reply(queue_json(queue, jobs)
+  call.reply(queue_json(queue, jobs, counts_gaps(queue, figures, call.rights()))
                  .add({{"time_ms", call.clock.wall().count()},
                        {"topics", JsonText::list(described.summary.topics)},
                        {"may_read", may_read_jobs(call.rights(), described.summary)},
@@ -114,16 +123,20 @@ void get_queues(const ApiCallPtr& call) {
     const Access& rights = call->rights();
     std::vector<std::pair<std::uint64_t, const QueueFigures*>> shown;
     JobSums all;
+    bool has_gaps = false;
     for (const QueueFigures& queue : figures->queues) {
       if (!may_see_group(rights, queue.name)) continue;
       const JobSums jobs = queue.seen_by(rights);
       all.add(jobs);
+      has_gaps = has_gaps || (jobs.ready > 0 && counts_gaps(queue, *figures, rights));
       if (page.finds(queue.name))
         shown.emplace_back(sort == "ready" ? ~jobs.ready : sort == "dead" ? ~jobs.dead : 0, &queue);
     }
-    const auto convert = [&](const auto& one) { return queue_json(*one.second, one.second->seen_by(rights)); };
+    const auto convert = [&](const auto& one) {
+      return queue_json(*one.second, one.second->seen_by(rights), counts_gaps(*one.second, *figures, rights));
+    };
     call->reply(page.of(std::move(shown), std::less(), convert)
-                    .add({{"time_ms", figures->time_ms}, {"jobs", job_sums_json(all)}}));
+                    .add({{"time_ms", figures->time_ms}, {"jobs", job_sums_json(all, has_gaps)}}));
   });
 }
 

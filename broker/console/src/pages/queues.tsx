@@ -15,7 +15,7 @@ export function JobTiles({ jobs, name, workers }: { jobs: JobSums; name?: string
   const link = (tab: string) => name && href("queue", { name, tab });
   return (
     <div class="tiles">
-      <Tile label="Ready" link={link("ready")} note={jobs.oldest_ready_ms === null ? "" : "the oldest for " + duration(jobs.oldest_ready_ms)}>{number(jobs.ready)}</Tile>
+      <Tile label={jobs.has_gaps ? "Ready, at most" : "Ready"} link={link("ready")} note={jobs.oldest_ready_ms === null ? "" : "the oldest for " + duration(jobs.oldest_ready_ms)}>{number(jobs.ready)}</Tile>
       <Tile label="Running" link={link("running")} note={workers}>{number(jobs.running)}</Tile>
       <Tile label="Waiting" link={link("waiting")} note={jobs.next_due_in_ms === null ? "" : "the next in " + duration(jobs.next_due_in_ms)}>{number(jobs.waiting)}</Tile>
       {jobs.blocked > 0 && <Tile label="Blocked" link={link("blocked")} note="by their keys">{number(jobs.blocked)}</Tile>}
@@ -51,7 +51,7 @@ export function QueuesPage() {
           {list.total === 0 ? <Empty>No queue has such a name.</Empty> : (
             <Table label="Queues" rows={list.items} keyOf={({ name }) => name} sorted={sort} columns={[
               { name: "Queue", sort: "name", cell: (queue) => <><a href={href("queue", { name: queue.name })}>{visible(queue.name, 200)}</a> {badgesOf(queue)}</> },
-              { name: "Ready", sort: "ready", figure: true, cell: ({ jobs }) => number(jobs.ready) },
+              { name: "Ready", sort: "ready", figure: true, cell: ({ jobs }) => (jobs.has_gaps ? "at most " : "") + number(jobs.ready) },
               { name: "Running", figure: true, cell: ({ jobs }) => number(jobs.running) },
               { name: "Waiting", figure: true, cell: ({ jobs }) => number(jobs.waiting) },
               ...(list.jobs.blocked > 0 ? [{ name: "Blocked", figure: true, cell: ({ jobs }: QueueSums) => number(jobs.blocked) }] : []),
