@@ -42,11 +42,10 @@ std::unique_ptr<storage::PartitionLog> GroupShared::make_log(const PartitionId& 
   storage::LogOptions options = context.log_options;
   options.segment_bytes = settings.segment_bytes;
   options.segment_ms = settings.segment_ms;
-  // A replica that has lost old records still counts towards the majority for new ones.
+  // The loss of old records stops only their partition. Its new records are acknowledged, so they still need a segment.
   options.outlives_loss = [this, partition](const Error& loss) {
-    if (log.replicated()) read_failed(partition, loss);
-    const Partition* const own = find(partition);
-    return log.replicated() || (own != nullptr && own->repairing);
+    read_failed(partition, loss);
+    return true;
   };
   return std::make_unique<storage::PartitionLog>(context.files, directory + "/" + partition.text(), options);
 }

@@ -310,6 +310,22 @@ TEST_F(Repairs, ASingleNodeTrimsAMissingSegmentAndGoesOn) {
   EXPECT_EQ(records(leader()), written);
 }
 
+TEST_F(Repairs, ASingleNodeOutlivesAWriteToAPartitionWithAMissingSegment) {
+  scrub_period = Millis(0);
+  fill(1);
+  crash(leader());
+  remove(leader(), file_of(leader(), 25));
+  written.resize(20);
+  write();
+  settle();
+  EXPECT_TRUE(leader().replica().damaged());
+  leader().create({}, 1);
+  EXPECT_TRUE(leader().produce("other partitions go on", {}, 1));
+  EXPECT_EQ(lost(), (std::vector<LostOffsets>{{Offset(20), Offset(30)}}));
+  ASSERT_TRUE(damage(DamageRequest::trim));
+  expect_healed(leader());
+}
+
 TEST_F(Repairs, ATrimKeepsALostAbortOrIsRefused) {
   for (const bool has_index : {true, false}) {
     begin(1, {});
