@@ -180,6 +180,7 @@ ShardUnit::ShardUnit(const Settings& settings, const NodeIdentity& identity, Sha
       native_(services_.gate(), seams.clock, kafka_.shared_memory(), native_settings(settings, identity),
               seams.connections) {
   if (id == ShardId(0)) policy_watch_ = services_.access().watch([this] { store_posture(); });
+  identity_file_->set_make_room([this] { shard_.make_room(); });
   native_.set_certificates(certificates_);
   native_.set_inspection(inspection_);
   native_.set_node_status([this](const Access& rights, ProblemScope scope, UniqueFunction<void(NodeStatus)> done) {

@@ -1,7 +1,7 @@
 // The files of deleted partitions, until they are unlinked. A partition's files may go when a durable checkpoint names
-// it as deleted: until then a start would look for them. They are forgotten when their removal is durable; otherwise a
-// power failure could bring them back after the checkpoints have stopped naming them. Owner: Replica. Thread safety:
-// the shard's thread.
+// it as deleted: until then a start would look for them. If they must go earlier, a start takes them for lost until it
+// has replayed the deletion. They are forgotten when their removal is durable; otherwise a power failure could bring
+// them back after the checkpoints have stopped naming them. Owner: Replica. Thread safety: the shard's thread.
 #pragma once
 
 #include <map>
@@ -25,7 +25,7 @@ class DeletedLogs {
   bool contains(const PartitionId& id) const { return logs_.contains(id); }
   /// For the next checkpoint.
   std::vector<PartitionId> ids() const;
-  /// A durable checkpoint names these: removes their files, a few at a time. Files that can't be removed stay until the
+  /// Removes their files, a few at a time. Files that can't be removed stay until the
   /// next checkpoint.
   void remove(const std::vector<PartitionId>& ids);
   bool removing() const { return !removing_.empty(); }

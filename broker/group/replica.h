@@ -77,7 +77,7 @@ class Replica final : private GroupLog::Events {
   // ---- Requests; leader only, answered with not_leader otherwise ----
   /// A producer's batch. It is refused while the disk is full, unless its topic is in memory.
   void produce(AppendRequest request);
-  /// A batch of the broker itself, such as a group's positions. The disk's reserve is there for these.
+  /// A batch of the broker itself, such as a group's positions. These may use half of the disk's reserve.
   void append(AppendRequest request);
   /// Ends a transaction, unless PartitionState::check_marker() finds the marker late. `done` is called when it is applied.
   void append_marker(const PartitionId& partition, const Marker& marker, UniqueFunction<void(Result<void>)> done);
@@ -205,6 +205,8 @@ class Replica final : private GroupLog::Events {
   /// Answers producers whose batches wait for space on a disk. Those that have their offsets are still written when
   /// there is some, and a retry of an idempotent producer then finds them. `journal`: it has no space either.
   void answer_unwritten(const Error& why, bool journal);
+  /// Unlinks the files of deleted partitions, although the disk has no room for the checkpoint that should come first.
+  void remove_deleted_now() { deleted_logs_.remove(deleting()); }
   /// Fails everything that waits; nothing is submitted any more.
   void stop_requests(const Error& why);
 

@@ -27,6 +27,7 @@ void Replica::append(AppendRequest request) {
   if (partition != nullptr && partition->table_feed)
     return request.done(
         fail(Errc::invalid_topic, "a table's topic takes what is written to the table, and nothing else"));
+  if (context_.reserve_spent && !request.header.control()) return refuse(std::move(request), disk_full_error());
   if (partition != nullptr && shares_->keeps(request.partition)) return shares_->add(*partition, std::move(request));
   group_.queued_bytes += request.batch.size();
   direct_.count_arrival(request.batch.size());

@@ -25,6 +25,7 @@ bool journal_is_beside_data(const ShardOptions& options) {
 }
 
 ShardOptions fit_to_disk(ShardOptions options, storage::Disk& disk) {
+  options.journal.ahead_bytes = options.reserve_bytes / 4 / storage::kDiskBlock * storage::kDiskBlock;
   std::string directory = options.journal.directory;  // it may not be there yet
   auto space = disk.space(directory);
   for (std::size_t slash; !space && (slash = directory.rfind('/')) != std::string::npos && slash > 0;) {

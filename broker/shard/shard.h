@@ -73,7 +73,7 @@ struct ShardOptions {
   Nanos clocks_agree_for = kClocksAgreeFor;
   std::int64_t producer_expiry_ms = 24LL * 3600 * 1000;
   std::uint64_t min_free_bytes = 64ULL << 20;  ///< produce is refused below this plus what is unspilled
-  std::uint64_t reserve_bytes = 16ULL << 20;   ///< the reserve file that keeps control commands possible
+  std::uint64_t reserve_bytes = 16ULL << 20;   ///< keeps commands possible on a full disk
   EntryWitness witness = {};                   ///< only simulators have one
 };
 
@@ -101,7 +101,7 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   Shard(ShardOptions options, ShardSeams seams);
   ~Shard() override;
 
-  /// Prepares a new data directory: journal directory, reserve file, and every group's first checkpoint. Blocking; does
+  /// Prepares a new data directory: the journal directory, and every group's first checkpoint. Blocking; does
   /// nothing to a group that has one. Durable when it returns.
   Result<void> format();
   /// Reads checkpoints, replays the journal, starts every group. Blocking. Errors: corrupt, io_error. They name the
@@ -154,6 +154,8 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   bool ready() const;
   /// Producing is refused: the disk of the data directory has no room, or that of the journal.
   bool disk_full() const { return space_.full() || (journal_disk_ && journal_disk_->full()); }
+  /// Call this just before a write of a small file in the data directory. On a full disk it releases some of the reserve.
+  void make_room() { space_.make_room(); }
   /// Whether things may expire by time. It looks at the clocks first.
   bool trusts_clock();
   /// Returns the faults of this shard's disks and clock. A member of a cluster calls this several times a second.
@@ -228,6 +230,7 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   void relieve_pressure();
   void check_space(std::size_t unspilled_bytes);
   void try_again();
+  void repeat_checkpoint();
   bool wants_room_back(const Garbage& garbage) const;
   void arm_housekeeping();
   void housekeep();
@@ -248,6 +251,7 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   SpaceGuard space_;
   std::optional<SpaceGuard> journal_disk_;  ///< of a journal that is not in the data directory
   SteadyTime try_again_at_{0};              ///< what had no space
+  SteadyTime next_release_{0};              ///< of the reserve, for the journal
   std::optional<SteadyTime> full_since_;
   std::optional<RaftGroupId> checkpoint_refused_;  ///< it had no space
   SteadyTime next_checkpoint_{0};                  ///< none begins before

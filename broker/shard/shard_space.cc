@@ -1,6 +1,8 @@
 // Shard, space on its disks. A write that had no space is tried again once a second. Files that nobody needs are
 // deleted as soon as space gets scarce.
 #include <algorithm>
+#include <functional>
+#include <vector>
 
 #include "broker/shard/shard.h"
 
@@ -13,6 +15,7 @@ constexpr Nanos kLongestScarceGarbage = std::chrono::seconds(1);
 constexpr std::uint64_t kMostGarbage = 1U << 30;
 /// For room on a full disk.
 constexpr Nanos kProducersWait = std::chrono::seconds(5);
+constexpr Nanos kReleaseEvery = std::chrono::milliseconds(250);
 
 }  // namespace
 
@@ -23,6 +26,11 @@ void Shard::check_space(std::size_t unspilled_bytes) {
   if (journal_disk_) journal_disk_->check(0, 0);
   journal_->set_small(journal_disk.scarce());
   const SteadyTime now = seams_.clock.steady();
+  context_.reserve_spent = space_.spent();
+  if (journal_->waits_for_space() && !journal_disk_ && now >= next_release_) {
+    next_release_ = now + kReleaseEvery;
+    if (space_.release(storage::kDiskBlock, SpaceGuard::Use::journal)) journal_->retry();
+  }
   if (now < try_again_at_) return;
   try_again_at_ = now + SpaceGuard::kRetryAfter;
   try_again();
@@ -38,7 +46,34 @@ void Shard::try_again() {
   if (full_since_ && now - *full_since_ >= kProducersWait)
     for (auto& replica : replicas_) replica->answer_unwritten(disk_full_error(), journal_->waits_for_space());
   journal_->waits_for_space() ? journal_->retry() : journal_->maintain();
-  if (checkpoint_refused_) checkpoint(*checkpoint_refused_);
+  if (checkpoint_refused_ && !checkpointer_) repeat_checkpoint();
+}
+
+/// The group that frees most space goes first. A checkpoint gets some of the reserve if it frees more than it takes, or
+/// if the journal needs it.
+void Shard::repeat_checkpoint() {
+  const auto cost_of = [](const Replica& one) {
+    return one.unspilled_bytes() + one.checkpoint_bytes() + 4 * storage::kDiskBlock;
+  };
+  std::vector<Replica*> freeing;
+  for (const auto& one : replicas_)
+    if (!one->stopped() && one->wants_checkpoint() && one->garbage().bytes > 0) freeing.push_back(one.get());
+  std::ranges::stable_sort(freeing, std::greater{}, [](const Replica* one) { return one->garbage().bytes; });
+  const std::uint64_t free = space_.space().value_or(storage::DiskSpace()).free_bytes;
+  const auto lack_of = [&](const Replica& one) { return std::max(cost_of(one), free + 1) - free; };
+  for (Replica* const one : freeing) {
+    const bool is_worth_it = one->garbage().bytes > cost_of(*one);
+    if (is_worth_it && space_.release(lack_of(*one), SpaceGuard::Use::freeing) && checkpoint(one->group())) return;
+    one->remove_deleted_now();
+    if (is_worth_it && free >= cost_of(*one) && checkpoint(one->group())) return;
+  }
+  if (const auto usage = journal_->usage(); usage.used_bytes * 2 >= usage.capacity_bytes)
+    for (const RaftGroupId group : usage.oldest_pinned_by)
+      if (const Replica* const one = replica(group); one != nullptr && checkpoint(group)) {
+        space_.release(lack_of(*one), SpaceGuard::Use::upkeep);
+        return;
+      }
+  if (!checkpoint(*checkpoint_refused_)) checkpoint_refused_.reset();
 }
 
 /// The files of deleted records can go after a checkpoint, which a busy group takes seldom.

@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/shard/reserve.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
 namespace {
-constexpr std::size_t kZerosBytes = 1U << 20;
 /// Segments, their indexes, directories and checkpoints are files.
 constexpr std::uint64_t kLeastFreeFiles = 32;
 /// Beyond what is wanted, up to a sixteenth of the disk: below it space is scarce.
@@ -22,34 +22,18 @@ SpaceGuard::SpaceGuard(storage::Disk& disk, const Clock& clock, std::string dire
       clock_(clock),
       directory_(std::move(directory)),
       limits_(limits),
-      unspilled_(unspilled ? std::move(unspilled) : std::make_shared<UnspilledTotal>()) {}
+      unspilled_(unspilled ? std::move(unspilled) : std::make_shared<UnspilledTotal>()),
+      reserve_(std::make_unique<Reserve>(disk, directory_, limits.reserve_bytes)) {}
 
 SpaceGuard::~SpaceGuard() { unspilled_->replace(counted_bytes_, 0); }
 
 Result<void> SpaceGuard::start() {
-  auto there = disk_.exists(path());
-  if (!there) return fail(there.error());
-  have_reserve_ = *there;
+  if (auto found = reserve_->find(); !found) return found;
+  // A start writes to the journal. A file system that copies on write needs new space for that.
+  if (const std::uint64_t bytes = 2 * reserve_->piece_bytes(); !has_room_for(bytes)) release(bytes, Use::journal);
+  while (disk_.in_flight() > 0) disk_.wait();
   check(0, 0);
-  if (have_reserve_ || full_) return {};
-  auto file = disk_.open(path(), {.create = true, .exclusive = false, .writable = true, .direct = false});
-  if (!file && file.error().code != Errc::no_space) return fail(file.error());
-  if (!file) {
-    write_refused(file.error().message);
-    return {};
-  }
-  const std::vector<std::byte> zeros(std::min<std::uint64_t>(kZerosBytes, limits_.reserve_bytes));
-  for (std::uint64_t at = 0; at < limits_.reserve_bytes; at += zeros.size()) {
-    auto written = storage::write_blocking(disk_, **file, at, zeros, storage::WriteSync::none);
-    if (!written && written.error().code != Errc::no_space) return written;
-    if (!written) {
-      write_refused(written.error().message);
-      have_reserve_ = true;  // what there is of it is given up by the next check
-      return {};
-    }
-  }
-  have_reserve_ = true;
-  return storage::sync_blocking(disk_, **file);
+  return {};
 }
 
 void SpaceGuard::check(std::uint64_t unspilled_bytes, std::uint64_t checkpoint_bytes) {
@@ -62,7 +46,7 @@ void SpaceGuard::check(std::uint64_t unspilled_bytes, std::uint64_t checkpoint_b
   }
   const std::uint64_t wanted = limits_.min_free_bytes + unspilled_->bytes();
   // A little more than it takes to be full, so that the state does not flap.
-  const std::uint64_t enough = full_ ? wanted + wanted / 8 + (have_reserve_ ? 0 : limits_.reserve_bytes) : wanted;
+  const std::uint64_t enough = full_ ? wanted + wanted / 8 + reserve_->missing_bytes() : wanted;
   const std::uint64_t enough_files = full_ ? 2 * kLeastFreeFiles : kLeastFreeFiles;
   if (space->free_files < enough_files)
     set_full(true, fmt::format("{} inodes are free and {} are needed", space->free_files, kLeastFreeFiles));
@@ -74,10 +58,30 @@ void SpaceGuard::check(std::uint64_t unspilled_bytes, std::uint64_t checkpoint_b
   // Nor does this one: journals that give back all that they have do not end it.
   const std::uint64_t plenty = 2 * wanted + std::min(space->total_bytes / 16, kMostMargin);
   scarce_ = space->free_bytes < plenty + (scarce_ ? limits_.journal_bytes : 0);
-  const bool refused = clock_.steady() < refused_until_;
-  if (full_ && (refused || space->free_bytes < limits_.reserve_bytes || space->free_files < kLeastFreeFiles))
-    give_up_reserve();
-  if (!full_) restore_reserve();
+  // The space of a deletion goes to the reserve first, before another program takes it.
+  const bool has_spare_room = !free_space_misleads_ && space->free_files >= enough_files &&
+                              space->free_bytes >= unspilled_->bytes() + 3 * limits_.reserve_bytes;
+  if (!full_ || has_spare_room)
+    if (const auto filled = reserve_->fill(); !filled && filled.error().code == Errc::no_space)
+      write_refused(filled.error().message);
+  spent_ = full_ && space->free_bytes < reserve_->piece_bytes() && reserve_->missing_bytes() > reserve_->held_bytes();
+}
+
+bool SpaceGuard::has_room_for(std::uint64_t bytes) const {
+  const auto space = disk_.space(directory_);
+  return !space || (space->free_bytes >= bytes && space->free_files > 0);
+}
+
+bool SpaceGuard::release(std::uint64_t bytes, Use use) {
+  const std::uint64_t kept = use == Use::journal ? 0 : limits_.reserve_bytes / (use == Use::upkeep ? 2 : 8);
+  if (reserve_->held_bytes() < kept + bytes) return false;
+  free_space_misleads_ = has_room_for(limits_.reserve_bytes);
+  reserve_->release(bytes);
+  return true;
+}
+
+void SpaceGuard::make_room() {
+  if (!has_room_for(reserve_->piece_bytes() / 4)) release(reserve_->piece_bytes(), Use::freeing);
 }
 
 bool SpaceGuard::has_room_to_compact(std::uint64_t file_bytes) const {
@@ -100,47 +104,6 @@ void SpaceGuard::set_full(bool full, const std::string& why) {
     log_error("the disk of {} is full: {}; producing is refused until there is room", directory_, why);
   else
     log_info("the disk of {} has room again: producing goes on", directory_);
-}
-
-void SpaceGuard::give_up_reserve() {
-  if (!have_reserve_ || busy_) return;
-  have_reserve_ = false;
-  busy_ = true;
-  disk_.remove(path(), [this, alive = std::weak_ptr(alive_)](const Result<void>& removed) {
-    if (alive.expired()) return;
-    busy_ = false;
-    if (!removed) log_warn("the reserve file {} can't be given up: {}", path(), removed.error().message);
-  });
-}
-
-void SpaceGuard::restore_reserve() {
-  if (have_reserve_ || busy_ || limits_.reserve_bytes == 0) return;
-  auto file = disk_.open(path(), {.create = true, .exclusive = false, .writable = true, .direct = false});
-  if (!file) return write_refused(file.error().message);
-  busy_ = true;
-  file_ = std::move(*file);
-  zeros_.assign(std::min<std::uint64_t>(kZerosBytes, limits_.reserve_bytes), std::byte{});
-  write_reserve(0);
-}
-
-void SpaceGuard::write_reserve(std::uint64_t at) {
-  if (at >= limits_.reserve_bytes) {
-    file_.reset();
-    zeros_ = {};
-    busy_ = false;
-    have_reserve_ = true;
-    return;
-  }
-  file_->write(at, zeros_, storage::WriteSync::none,
-               [this, alive = std::weak_ptr(alive_), at](const Result<void>& done) {
-                 if (alive.expired()) return;
-                 if (done) return write_reserve(at + zeros_.size());
-                 file_.reset();
-                 zeros_ = {};
-                 busy_ = false;
-                 have_reserve_ = true;  // what there is of it is given up by the next check
-                 write_refused(done.error().message);
-               });
 }
 
 }  // namespace sluice::broker

@@ -1,6 +1,6 @@
 // Watches the free space of one disk for a shard. The disk must have room for the records that are only in memory, and
 // for checkpoints. While it has less, producing is refused. Deletes, start-offset advances and votes stay possible
-// through a reserve file, which is deleted then and written again when there is room. Service resumes by itself.
+// through the Reserve, even if another program takes the rest. Service resumes by itself.
 //
 // The log gets one line when the disk becomes full, and one when it has room again.
 // Owner: Shard. Thread safety: the shard's thread.
@@ -16,6 +16,8 @@
 
 namespace sluice::broker {
 
+class Reserve;
+
 /// The bytes that all shards of a node still have to write. Their disk must have room for the sum. Thread safety: any
 /// thread.
 class UnspilledTotal {
@@ -29,7 +31,7 @@ class UnspilledTotal {
 
 struct SpaceLimits {
   std::uint64_t min_free_bytes = 0;  ///< beside what the shards have in memory only, and their checkpoints
-  std::uint64_t reserve_bytes = 0;   ///< of the reserve file; 0: none
+  std::uint64_t reserve_bytes = 0;   ///< of the Reserve; 0: none
   std::uint64_t journal_bytes = 0;   ///< that the journals of all shards take there, if they may
 };
 
@@ -45,7 +47,7 @@ class SpaceGuard {
   SpaceGuard(const SpaceGuard&) = delete;
   SpaceGuard& operator=(const SpaceGuard&) = delete;
 
-  /// Writes the reserve file if it is missing; blocking, at start-up. A disk without room for it starts as full.
+  /// Makes the reserve, or releases some of it for the start. Blocking. A disk without room for it starts as full.
   Result<void> start();
   /// Looks at the disk, which must have room for what the shards have in memory only, for two checkpoints of each (one
   /// stays until the next is whole, and that may be larger) and for the minimum beside it. `unspilled_bytes` is what
@@ -53,7 +55,16 @@ class SpaceGuard {
   void check(std::uint64_t unspilled_bytes, std::uint64_t checkpoint_bytes);
   /// A write was refused for lack of space. The disk counts as full until the next attempt had its time.
   void write_refused(const std::string& why);
+  /// The purposes of the reserve. Each may use more of it than the one before, so that a deletion always finds some.
+  enum class Use : std::uint8_t { upkeep, freeing, journal };
+  /// Releases so much of the reserve, for a write that follows at once. If less is left for this use, it releases nothing,
+  /// and returns false.
+  bool release(std::uint64_t bytes, Use use);
+  /// Releases a piece for a small file, if the disk needs that.
+  void make_room();
   bool full() const { return full_; }
+  /// The disk has no room, and the rest of the reserve is kept for commands.
+  bool spent() const { return spent_; }
   /// The disk has little room left: files that nobody needs are to be deleted now.
   bool scarce() const { return full_ || scarce_; }
   /// Whether compaction may let a new file grow to this size. A large file must not make the disk full. A small one may
@@ -62,11 +73,8 @@ class SpaceGuard {
   Result<storage::DiskSpace> space() const { return disk_.space(directory_); }
 
  private:
-  std::string path() const { return directory_ + "/reserve"; }
   void set_full(bool full, const std::string& why);
-  void give_up_reserve();
-  void restore_reserve();
-  void write_reserve(std::uint64_t at);
+  bool has_room_for(std::uint64_t bytes) const;
 
   storage::Disk& disk_;
   const Clock& clock_;
@@ -77,11 +85,9 @@ class SpaceGuard {
   bool full_ = false;
   bool scarce_ = false;
   SteadyTime refused_until_{0};
-  bool have_reserve_ = false;
-  bool busy_ = false;
-  std::unique_ptr<storage::File> file_;
-  std::vector<std::byte> zeros_;
-  std::shared_ptr<int> alive_ = std::make_shared<int>(0);
+  const std::unique_ptr<Reserve> reserve_;
+  bool spent_ = false;
+  bool free_space_misleads_ = false;  ///< the reserve was needed beside free space, as under a quota
 };
 
 }  // namespace sluice::broker

@@ -56,6 +56,8 @@ struct JournalOptions {
   /// The number of small files that already have disk space, each for one start. A start
   /// writes to a new file, and the disk may be full by then. maintain() makes them one by one.
   std::uint32_t start_files = 0;
+  /// The disk space that the journal keeps allocated ahead of its end, so that it goes on when another program fills the disk.
+  std::uint64_t ahead_bytes = 0;
 };
 
 /// The place of an entry's payload, to read it back.
@@ -244,7 +246,8 @@ class Journal {
   void set_small(bool small);
   /// While this is set, appends may make files beyond the capacity, up to four times of it.
   void set_overdraft(bool overdraft);
-  /// Call it about once a second. It returns disk space if the journal has to be small, and makes the files for starts.
+  /// Call it about once a second. It returns disk space if the journal has to be small, makes the files for starts,
+  /// and renews the space ahead.
   void maintain();
   /// The number of bytes that can still be appended before the capacity is reached.
   std::uint64_t append_room() const;

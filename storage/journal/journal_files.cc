@@ -14,6 +14,10 @@ namespace {
 /// Enough for a header and for the records that the shard's groups write until they serve.
 constexpr std::uint64_t kStartFileBytes = 64U << 10;
 
+std::uint64_t space_ahead_in(const JournalFile& file) {
+  return std::max({file.allocated_bytes, file.written_bytes, file.end}) - file.end;
+}
+
 }  // namespace
 
 JournalFiles::JournalFiles(Disk& disk, Random& random, const JournalOptions& options, JournalIndex& index)
@@ -206,8 +210,8 @@ void JournalFiles::run(const PreparationPtr& work) {
     if (!synced) return failed(work, failed_sync(std::move(synced.error())));
     // Overwrite the file only after the sync: until its new name is durable,
     // a crash may bring it back under the old name, to be replayed.
-    const std::uint64_t most =
-        std::max<std::uint64_t>(small_ ? kStartFileBytes : options_.file_bytes, work->header.size());
+    const std::uint64_t when_small = std::max(kStartFileBytes, std::min(options_.ahead_bytes, options_.file_bytes));
+    const std::uint64_t most = std::max<std::uint64_t>(small_ ? when_small : options_.file_bytes, work->header.size());
     if (work->file->written_bytes > most) {  // it held one giant entry
       if (auto cut = work->file->file->truncate(most); !cut) return failed(work, cut.error());
       work->file->written_bytes = most;
@@ -253,6 +257,7 @@ void JournalFiles::finish(const PreparationPtr& work) {
   preparing_ = nullptr;
   space_error_.clear();
   retire(work->oldest);
+  allocate_ahead();
   if (started_) events_.ready();
 }
 
@@ -308,6 +313,25 @@ void JournalFiles::make_start_file() {
   });
 }
 
+void JournalFiles::allocate_ahead() {
+  for (const JournalFilePtr& file : {started_ ? live_.back() : nullptr, next_}) {
+    if (!file || !file->ready || 4 * space_ahead_in(*file) >= 3 * options_.ahead_bytes) continue;
+    const auto space = disk_.space(options_.directory);
+    if (space && space->free_bytes >= 8 * options_.ahead_bytes) allocate(*file, options_.ahead_bytes);
+  }
+}
+
+/// A failure is harmless, because a flush also gets its space when it is written.
+void JournalFiles::allocate(JournalFile& file, std::uint64_t ahead_bytes) {
+  const std::uint64_t size = std::min(journal_round_up(file.end + ahead_bytes, kJournalBlock), options_.file_bytes);
+  if (size > file.end + space_ahead_in(file) && file.file->allocate(size)) file.allocated_bytes = size;
+}
+
+/// A file that ends early loses its space ahead, which a full disk would not give again.
+bool JournalFiles::next_has_as_much_space() const {
+  return space_ahead_in(*next_) >= std::min(space_ahead_in(*live_.back()), options_.ahead_bytes / 2);
+}
+
 /// The disk space of the live files that no group needs.
 std::uint64_t JournalFiles::unneeded_bytes() const {
   std::uint64_t bytes = 0;
@@ -324,13 +348,14 @@ void JournalFiles::set_small(bool small) {
   if (!small) return;
   const auto space = disk_.space(options_.directory);
   tight_ = space && space->free_bytes < 2 * options_.file_bytes;
+  allocate_ahead();
 }
 
 void JournalFiles::end_early(std::uint64_t sequence) {
   const JournalFile& file = *live_.back();
   // Half of the capacity starts checkpoints. The other half must remain for the time that they take.
   if (!tight_ || preparing_ || file.end <= file.header_bytes + options_.file_bytes / 16 ||
-      2 * used_bytes() >= capacity_bytes())
+      2 * used_bytes() >= capacity_bytes() || (next_ && !next_has_as_much_space()))
     return;
   static_cast<void>(next_ ? advance(sequence) : prepare_next(sequence));
 }
@@ -341,7 +366,7 @@ bool JournalFiles::shrink(std::uint64_t sequence) {
   if (unneeded_bytes() < options_.file_bytes / 2) return false;
   // Prepare another file: its header says that nobody needs the files
   // before it. The header of the file that was prepared earlier does not.
-  const bool advanced = next_ && advance(sequence);
+  const bool advanced = next_ && next_has_as_much_space() && advance(sequence);
   static_cast<void>(prepare_next(sequence));
   return advanced;
 }

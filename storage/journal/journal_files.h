@@ -40,6 +40,7 @@ struct JournalFile {
   std::uint64_t header_bytes = 0;
   std::uint64_t end = 0;              ///< where the next flush goes
   std::uint64_t written_bytes = 0;    ///< the file was written up to here before, by this process or an earlier one
+  std::uint64_t allocated_bytes = 0;  ///< the file has disk space up to here, or up to `written_bytes`
   std::uint64_t first_sequence = 0;   ///< sequence of its first flush; 0: it has none yet
   std::uint64_t last_vote = 0;        ///< record sequence of the last vote that this process appended to it
   std::uint64_t flushes_pending = 0;  ///< sealed and not yet reported durable
@@ -120,6 +121,9 @@ class JournalFiles {
   bool shrink(std::uint64_t sequence);
   /// Makes one of the files for starts, if one is missing.
   void make_start_file();
+  /// Renews JournalOptions::ahead_bytes in the current and the next file, unless the disk needs that space for other files.
+  void allocate_ahead();
+  void allocate(JournalFile& file, std::uint64_t ahead_bytes);
 
   /// From here on, files stay open when they become spares, and the oldest of them is reused first.
   void keep_spares_readable() { readable_spares_ = true; }
@@ -155,6 +159,7 @@ class JournalFiles {
   std::string source_of_first();
   SpareFile take_spare();
   std::uint64_t unneeded_bytes() const;
+  bool next_has_as_much_space() const;
   void drop_spares();
   bool cut_for_start(const SpareFile& spare);
   void begin(std::string source, std::uint64_t sequence);

@@ -317,12 +317,15 @@ void JournalWriter::write_failed(const FlushPtr& flush, const Error& error, bool
 void JournalWriter::retry() {
   if (broken_) return;
   files_.retry(last_record_);
+  // The owner may have freed some space, and another program may be about to take it.
+  if (!refused_.empty()) files_.allocate(*refused_.back()->file, options_.ahead_bytes / 8);
   for (const FlushPtr& flush : std::exchange(refused_, {})) start_write(flush);
 }
 
 void JournalWriter::maintain() {
   if (broken_ || waits_for_space()) return;
   files_.make_start_file();
+  files_.allocate_ahead();
   forget_empty();
   const bool idle = in_flight_.empty() && sealed_.empty() && !filling_;
   if (!idle || !files_.shrink(last_record_)) return;

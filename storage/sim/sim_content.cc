@@ -53,15 +53,24 @@ std::size_t SparseBytes::read(std::uint64_t offset, MutableByteSpan into) const 
   return count;
 }
 
+/// Files prepared with zeros share one block, so that a journal of 64 MiB of zeros needs almost no memory.
+const std::shared_ptr<const SparseBytes::Block>& SparseBytes::zeros() {
+  static const std::shared_ptr<const Block> block = std::make_shared<Block>();
+  return block;
+}
+
+void SparseBytes::allocate(std::uint64_t from, std::uint64_t to) {
+  for (std::uint64_t index = from / kBlock; index * kBlock < std::min(to, size_); ++index)
+    blocks_.try_emplace(blocks_.end(), index, zeros());
+}
+
 void SparseBytes::write(std::uint64_t offset, ByteSpan from) {
-  // Files prepared with zeros share one block, so that a journal of 64 MiB of zeros needs almost no memory.
-  static const std::shared_ptr<const Block> zeros = std::make_shared<Block>();
   for (std::size_t done = 0; done < from.size();) {
     const std::uint64_t at = offset + done;
     const std::size_t inside = at % kBlock;
     const std::size_t step = std::min(from.size() - done, kBlock - inside);
-    if (step == kBlock && std::memcmp(from.data() + done, zeros->data(), kBlock) == 0) {
-      blocks_[at / kBlock] = zeros;
+    if (step == kBlock && std::memcmp(from.data() + done, zeros()->data(), kBlock) == 0) {
+      blocks_[at / kBlock] = zeros();
     } else {
       std::memcpy(writable(at / kBlock).data() + inside, from.data() + done, step);
     }
@@ -109,7 +118,10 @@ void SimContent::write_durable(std::uint64_t offset, ByteSpan from) {
   durable_.write(offset, from);
 }
 
+void SimContent::allocate() { view_.allocate(std::exchange(allocated_, view_.size()), view_.size()); }
+
 void SimContent::truncate(std::uint64_t size) {
+  allocated_ = std::min(allocated_, size);
   view_.resize(size);
   unsynced_.push_back({.sequence = next_sequence_++, .is_truncate = true, .offset = size, .bytes = {}});
 }
@@ -213,6 +225,8 @@ void SimContent::crash(Random& random) {
   }
   unsynced_.clear();
   view_ = durable_;
+  allocated_ = std::min(allocated_, view_.size());
+  view_.allocate(0, allocated_);
 }
 
 void SimContent::overwrite(std::uint64_t offset, ByteSpan bytes) {

@@ -31,12 +31,15 @@ class SparseBytes {
   void write(std::uint64_t offset, ByteSpan from);
   /// Zeroes the bytes in [from, to), up to the size.
   void zero(std::uint64_t from, std::uint64_t to);
+  /// Gives the bytes in [from, to) their blocks, up to the size.
+  void allocate(std::uint64_t from, std::uint64_t to);
   std::uint64_t allocated_bytes() const { return blocks_.size() * kBlock; }
   /// The number of blocks that a write of [offset, offset + size) would have to allocate.
   std::uint64_t missing_blocks(std::uint64_t offset, std::uint64_t size) const;
 
  private:
   using Block = std::array<std::byte, kBlock>;
+  static const std::shared_ptr<const Block>& zeros();
   Block& writable(std::uint64_t index);
 
   std::map<std::uint64_t, std::shared_ptr<const Block>> blocks_;
@@ -53,6 +56,8 @@ class SimContent {
   /// Writes bytes that are on stable storage at once, with the size that is needed to read them.
   void write_durable(std::uint64_t offset, ByteSpan from);
   void truncate(std::uint64_t size);
+  /// Gives the whole file its blocks. It keeps them after a crash, as far as its size survives.
+  void allocate();
 
   /// A sync that starts at this point covers the changes made so far. Pass the mark to sync() at its end.
   std::uint64_t mark() const { return next_sequence_; }
@@ -83,6 +88,7 @@ class SimContent {
   SparseBytes durable_;
   std::vector<Change> unsynced_;
   std::uint64_t next_sequence_ = 1;
+  std::uint64_t allocated_ = 0;  ///< the bytes below it have blocks
 };
 
 }  // namespace sluice::sim

@@ -77,7 +77,11 @@ class SimFile final : public storage::File {
   }
 
   Result<void> allocate(std::uint64_t size) override {
-    return node_->content.view().size() < size ? truncate(size) : Result<void>();
+    const SparseBytes& view = node_->content.view();
+    if (view.size() >= size) return {};
+    if (!disk_->dead() && view.missing_blocks(0, size) * SparseBytes::kBlock > disk_->store().space().free_bytes)
+      return fail(Errc::no_space, "allocate " + path_ + ": " + reason_of(Errc::no_space));
+    return truncate(size).map([this] { node_->content.allocate(); });
   }
   Result<std::uint64_t> size() override { return node_->content.view().size(); }
   bool direct() const override { return options_.direct; }

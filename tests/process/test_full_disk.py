@@ -208,12 +208,6 @@ class FullDisk(SmallDiskTest):
         clients.create_topic(self.node, "kept")
         self.assertIsNone(self.produce_until_refused("kept", 50))
         wait_until(lambda: len(self.files_for_starts()) == 8, "each shard's journal has files for starts")
-
-        def nothing_left():
-            self.fill(leave_bytes=0)
-            return not list(self.node.data.glob("shard-*/reserve"))
-
-        wait_until(nothing_left, "the reserve is given up")
         for end in [self.node.kill, self.node.terminate, self.node.kill]:
             self.fill(leave_bytes=0)
             end()

@@ -263,6 +263,7 @@ void IdentityFile::change(const std::function<void(NodeIdentity&)>& edit, Unique
 }
 
 void IdentityFile::write_first() {
+  if (make_room_) make_room_();
   rewrite_identity(disk_, directory_, identity_, [this](Result<void> written) {
     auto done = std::move(waiting_.front());
     waiting_.pop_front();

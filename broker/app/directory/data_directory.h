@@ -119,6 +119,8 @@ class IdentityFile {
   IdentityFile(storage::Disk& disk, std::string directory, NodeIdentity identity)
       : disk_(disk), directory_(std::move(directory)), identity_(std::move(identity)) {}
   const NodeIdentity& identity() const { return identity_; }
+  /// `make_room` is called before each write.
+  void set_make_room(UniqueFunction<void()> make_room) { make_room_ = std::move(make_room); }
   /// `done` is called when the change is durable; never inside this call.
   void change(const std::function<void(NodeIdentity&)>& edit, UniqueFunction<void(Result<void>)> done);
 
@@ -129,6 +131,7 @@ class IdentityFile {
   const std::string directory_;
   NodeIdentity identity_;  ///< with every change that the file may have
   std::deque<UniqueFunction<void(Result<void>)>> waiting_;
+  UniqueFunction<void()> make_room_;
 };
 
 /// Renames node.json.unfinished to node.json. Everything else has been made durably by then.

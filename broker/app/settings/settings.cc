@@ -453,7 +453,7 @@ const std::vector<Setting>& all_settings() {
        number(&Settings::max_producers, 1, 1'000'000)},  // one partition's producers must fit its checkpoint section
       {"disk.min_free_bytes", "64MiB", "producing is refused while less is free",
        number(&Settings::disk_min_free_bytes, 0, kTiB)},
-      {"disk.reserve_bytes", "16MiB", "reserve file of a shard that keeps deletes possible on a full disk",
+      {"disk.reserve_bytes", "16MiB", "space that a shard sets aside to keep deletes possible on a full disk",
        number(&Settings::disk_reserve_bytes, 0, 1ULL << 30)},
       {"disk.scrub_days",
        "14",

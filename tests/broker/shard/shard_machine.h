@@ -63,7 +63,7 @@ class ShardMachine : public ApplyObserver {
     options.direct_writes = direct_writes;
     options.log.run_backlog_bytes = run_backlog_bytes;
     options.log.tail_bytes = tail_bytes;
-    options.reserve_bytes = 64U << 10;
+    options.reserve_bytes = reserve_bytes;
     shard_ = std::make_unique<Shard>(
         options, ShardSeams{*disk_, *clock_, random, *this, make_producer_budget(max_producers), [this] { wake(); },
                             [this](const Error& error) { fatal_error = error; }});
@@ -225,6 +225,7 @@ class ShardMachine : public ApplyObserver {
   std::uint64_t buffer_bytes = 1U << 20;
   std::size_t spill_bytes = 32U << 10;
   std::uint32_t start_files = 0;
+  std::uint64_t reserve_bytes = 64U << 10;
   DirectWriteOptions direct_writes{.least_bytes = 0};  ///< none, unless a test asks
   std::uint64_t run_backlog_bytes = 64U << 10;
   std::size_t tail_bytes = 1U << 20;

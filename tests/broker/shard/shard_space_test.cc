@@ -182,7 +182,7 @@ TEST(ShardSpace, AFullDiskDoesNotKeepANodeFromStarting) {
   ASSERT_TRUE(m.produce("a"));
   m.run(seconds(5));
   m.store.set_capacity(m.store.used_bytes());
-  m.run(seconds(5));  // the reserve is given up
+  m.run(seconds(5));
   for (int life = 0; life < 2; ++life) {
     m.store.set_capacity(m.store.used_bytes());
     m.store.set_free_files(0);
