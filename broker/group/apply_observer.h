@@ -34,6 +34,8 @@ class ApplyObserver {
   virtual void applied_more(RaftGroupId) {}
   /// Whether the cluster's rows still name the partition. A copied checkpoint that lacks it then deletes no file of it.
   virtual bool is_listed(const PartitionId&) const { return false; }
+  /// Whether the cluster's rows say that the partition is being deleted, which nothing can take back.
+  virtual bool is_being_deleted(const PartitionId&) const { return false; }
   /// Whether the journal may get the entries of direct writes, which older releases can't read. If not, ask again later.
   virtual bool allows_runs() { return true; }
   /// Whether repairs may write new generations of segments, which older releases can't read.

@@ -24,6 +24,9 @@ struct ReplicaContext;
 /// The error that ends a node whose leader lacks entries that the node has applied.
 Error parted_from(NodeId leader);
 
+/// Whether a group can commit records without its voters that have full disks.
+enum class VotersRoom : std::uint8_t { enough, lacking, unknown };
+
 class GroupLog final : private RaftOutput {
  public:
   /// The log reports its own changes here. Called inside its functions; none of them may be called back from here.
@@ -104,6 +107,9 @@ class GroupLog final : private RaftOutput {
   std::optional<Millis> silence_of(NodeId follower) const;
   /// Errors: as RaftGroup::submit_configuration().
   Result<LogIndex> change_members(const RaftConfiguration& next) { return raft_.submit_configuration(next, now()); }
+
+  VotersRoom voters_room() const { return voters_room_; }
+  void set_voters_room(VotersRoom room) { voters_room_ = room; }
 
   // ---- Submitting; leader only ----
   /// Whether an entry of so many bytes would be taken now.
@@ -232,6 +238,7 @@ class GroupLog final : private RaftOutput {
   bool contradicts_applied(const RaftMessage& message);
   void count_applied(std::size_t bytes);
   bool passes_despite_loss(const RaftMessage& message);
+  bool passes_despite_full_disk(RaftMessage& append);
   void keep(const SharedBytes& payload);
   const SharedBytes* kept(LogIndex index) const;
   void depart(const std::shared_ptr<Outgoing>& outgoing);
@@ -273,6 +280,13 @@ class GroupLog final : private RaftOutput {
   Millis led_since_{0};
   LogIndex progress_;  ///< the highest index that some leader has committed, as far as this replica knows
   Millis progressed_at_{0};
+  VotersRoom voters_room_ = VotersRoom::enough;
+  /// The entry at which this follower has stopped because of its disk.
+  struct Declined {
+    Term in;
+    bool has_records = false;
+  };
+  std::optional<Declined> declined_;
   bool led_ = false;  ///< at the last change of role
   bool starved_ = false;
   bool stopped_ = false;

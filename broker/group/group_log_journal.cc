@@ -5,6 +5,7 @@
 #include <cstring>
 #include <ranges>
 
+#include "broker/core/topics/coordinator_topics.h"
 #include "broker/group/direct_writes.h"
 #include "broker/group/group_log.h"
 #include "broker/group/run_entries.h"
@@ -15,6 +16,15 @@ namespace {
 /// Followers leave as much of the journal free as leaders do (AppendPace).
 constexpr std::uint64_t kJournalReserveShare = 20;
 constexpr Millis kStalledAfter{1'000};
+
+bool has_producers_records(ByteSpan entry) {
+  bool has = false;
+  for_each_append(entry, [&has](const AppendCommand& append) {
+    const auto header = parse_batch_header(append.batch);
+    has |= !keeps_latest_records(append.partition.topic) && header && !header->control();
+  });
+  return has;
+}
 }  // namespace
 
 Result<LogIndex> GroupLog::submit(const SharedBytes& payload, storage::ReservationId reserved) {
@@ -69,6 +79,31 @@ GroupLog::Room GroupLog::room_for(const ToJournal& record) const {
   };
   if (record.is_vote || now() - progressed_at_ >= kStalledAfter || keeps_oldest_file()) return Room::overdraft;
   return leads() && journal.append_room() > 0 ? Room::usual : Room::none;
+}
+
+/// A follower keeps the rest of its disk for the controller's group, and for the groups that can't commit without it. Their
+/// leaders refuse producers, so only a few records can still come, unless the follower is behind already.
+/// Cuts the append before the first entry that has no room. Returns false if the whole message is to be dropped.
+bool GroupLog::passes_despite_full_disk(RaftMessage& append) {
+  if (append.kind != RaftMessage::Kind::append || append.acknowledged || append.term < term()) return true;
+  const auto declines = [this](bool has_records) {
+    return context_.disk_exhausted && group_ != kControllerGroup &&
+           (voters_room_ == VotersRoom::enough || (has_records && last_index() < progress_));
+  };
+  // The leader would answer each refusal with the same entries. Its heartbeats still pass.
+  if (declined_ && declined_->in == append.term && declines(declined_->has_records)) return false;
+  declined_.reset();
+  if (!raft_.has_entry(append.prev_index, append.prev_term)) return true;
+  for (std::uint32_t nth = 0; nth < append.entries.size(); ++nth) {
+    const Entry& entry = append.entries[nth];
+    if (entry.type != EntryType::command || raft_.has_entry(append.prev_index.plus(nth + 1), entry.term)) continue;
+    const bool has_records = has_producers_records(entry.payload);
+    if (!declines(has_records)) continue;
+    declined_ = Declined{append.term, has_records};
+    append.entry_count = nth;
+    append.entries.resize(nth);
+  }
+  return true;
 }
 
 void GroupLog::take_progress(LogIndex commit) {

@@ -33,6 +33,7 @@ void GroupLog::receive(RaftMessage message) {
   if (!passes_despite_loss(message)) return;
   if (message.kind == RaftMessage::Kind::append_result) answered_[message.from] = now();
   if (message.kind == RaftMessage::Kind::append) take_progress(message.leader_commit);
+  if ((context_.disk_exhausted || declined_) && !passes_despite_full_disk(message)) return;
   raft_.receive(std::move(message), now());
   context_.wake();
 }

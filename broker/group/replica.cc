@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <charconv>
 
 #include "broker/core/tables/table_feed.h"
 #include "broker/group/queue_machine.h"
@@ -10,6 +11,21 @@
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
+namespace {
+
+std::optional<PartitionId> partition_of_directory(const std::string& name) {
+  PartitionId id;
+  if (name.size() < 2 * id.topic.bytes.size() + 2) return std::nullopt;
+  const char* at = name.data();
+  for (std::uint8_t& byte : id.topic.bytes) {
+    std::from_chars(at, at + 2, byte, 16);
+    at += 2;
+  }
+  std::from_chars(at + 1, name.data() + name.size(), id.index.value);
+  return id.text() == name ? std::optional(id) : std::nullopt;
+}
+
+}  // namespace
 
 Replica::Replica(RaftGroupId group, std::string directory, ReplicaContext& context)
     : context_(context),
@@ -139,6 +155,26 @@ std::uint64_t Replica::renew_checkpoint() {
   spill_.add_garbage(0, true);
   context_.wake();
   return captures_ + 1;
+}
+
+// ---- Space ----
+
+void Replica::drop_records(Partition& partition, Offset start) {
+  group_.before_change(partition);
+  partition.log->advance_start(std::min(start, partition.log->end_offset()));
+  partition.log->remove_leftovers();
+  spill_.count(partition);
+  context_.wake();
+}
+
+std::vector<PartitionId> Replica::strays() const {
+  const RunsByPartition runs = direct_.runs();
+  std::vector<PartitionId> found;
+  for (const auto& entry : context_.disk.list(directory()).value_or(std::vector<storage::DirEntry>()))
+    if (const auto id = partition_of_directory(entry.name);
+        id && entry.is_directory && group_.find(*id) == nullptr && !deleted_logs_.contains(*id) && !runs.contains(*id))
+      found.push_back(*id);
+  return found;
 }
 
 // ---- Roles ----

@@ -75,7 +75,7 @@ class Replica final : private GroupLog::Events {
   Result<void> start();
 
   // ---- Requests; leader only, answered with not_leader otherwise ----
-  /// A producer's batch. It is refused while the disk is full, unless its topic is in memory.
+  /// A producer's batch. It is refused while lacks_room(), unless its topic is in memory.
   void produce(AppendRequest request);
   /// A batch of the broker itself, such as a group's positions. These may use half of the disk's reserve.
   void append(AppendRequest request);
@@ -138,6 +138,9 @@ class Replica final : private GroupLog::Events {
   /// The bytes of the batches that were appended and read through this object, plus kLoadOfBatch for each.
   std::uint64_t load_bytes() const { return load_bytes_; }
   static constexpr std::uint64_t kLoadOfBatch = 1024;
+  /// This node's disk is full, or the group has no majority without its full disks.
+  bool lacks_room() const { return context_.disk_full() || log_.voters_room() == VotersRoom::lacking; }
+  void set_voters_room(VotersRoom room) { log_.set_voters_room(room); }
   bool stopped() const { return group_.stopped; }
 
   // ---- Damage; see GroupShared ----
@@ -236,6 +239,12 @@ class Replica final : private GroupLog::Events {
   const std::string& directory() const { return group_.directory; }
   /// Takes note of what the partition's log holds in memory, and of the files that it does not need any more.
   void count_log(Partition& partition) { spill_.count(partition); }
+
+  // ---- For the Reclaimer ----
+  /// Gives up the records below `start`, whose deletion is committed but not applied here. Only the log's start moves.
+  void drop_records(Partition& partition, Offset start);
+  /// The partitions that have a directory which neither this replica nor its entries use. Unfinished copies leave these.
+  std::vector<PartitionId> strays() const;
 
   // ---- For the Compactor ----
   const std::set<PartitionId>& compacted() const { return group_.compacted; }

@@ -81,6 +81,7 @@ struct ReplicaContext {
   bool has_new_small_batch = false;   ///< since the last larger one; so a small batch costs no look at the clock
   std::size_t unspilled_batches = 0;  ///< of all the shard's replicas
   SteadyTime journal_shared{0};       ///< when an entry last took its batches through the journal
+  bool disk_exhausted = false;        ///< see SpaceGuard::exhausted()
   bool reserve_spent = false;         ///< see SpaceGuard::spent()
 
   /// Small batches take memory beside their bytes. This is true if that is as much as the bytes of a group may take.

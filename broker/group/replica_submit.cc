@@ -11,9 +11,11 @@
 namespace sluice::broker {
 
 void Replica::produce(AppendRequest request) {
-  if (context_.disk_full()) {
+  if (lacks_room() && log_.leads()) {
     const Partition* const partition = find(request.partition);
-    if (partition == nullptr || partition->log) return refuse(std::move(request), disk_full_error());
+    const Error of_others{Errc::no_space, "the disks of other replicas are full; producing goes on once there is room"};
+    if (partition == nullptr || partition->log)
+      return refuse(std::move(request), context_.disk_full() ? disk_full_error() : of_others);
   }
   append(std::move(request));
 }

@@ -196,6 +196,10 @@ bool ShardServices::is_listed(const PartitionId& partition) const {
   return topic != nullptr && topic->phase != TopicPhase::deleting;
 }
 
+bool ShardServices::is_being_deleted(const PartitionId& partition) const {
+  return context_.view.find(partition.topic) != nullptr && !is_listed(partition);
+}
+
 bool ShardServices::allows_runs() {
   if (has_formats(context_, kRunFormats)) return true;
   const SteadyTime now = context_.clock.steady();

@@ -132,6 +132,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   void leadership_changed(RaftGroupId group, const GroupLeadership& leadership) override;
   void applied_more(RaftGroupId group) override { leaders_.applied_more(group); }
   bool is_listed(const PartitionId& partition) const override;
+  bool is_being_deleted(const PartitionId& partition) const override;
   bool allows_runs() override;
   bool allows_repairs() const override;
   std::string text_of(const PartitionId& partition) const override;

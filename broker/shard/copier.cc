@@ -114,7 +114,7 @@ bool Copier::step() {
 void Copier::ask(CopyQuestion question) {
   if (const NodeId leader = replica_.log().leader(); follows_leader_ && leader != NodeId() && leader != context_.self)
     source_ = leader;
-  question.max_bytes = context_.journal_is_shared() ? kCopiedBesideOthers : kMostCopiedAtOnce;
+  question.max_bytes = context_.journal_is_shared() || context_.disk_full() ? kCopiedBesideOthers : kMostCopiedAtOnce;
   asks_ = true;
   asked_at_ = context_.clock.steady();
   ask_(source_, question, [this, alive = std::weak_ptr(alive_), number = ++questions_](Result<CopyAnswer> answer) {
@@ -149,6 +149,14 @@ void Copier::turn_to_next_source(const Error& why) {
 
 bool Copier::is_stuck() const {
   return !abandoned_ && fails_since_ && context_.clock.steady() - *fails_since_ >= kCopyIsStuckAfter;
+}
+
+void Copier::abandon_if_it_holds(const PartitionId& partition, Offset start) {
+  const Partition* const own = replica_.find(partition);
+  const auto made = made_.find(partition);
+  const auto* const log = own != nullptr ? own->log.get() : made != made_.end() ? made->second.get() : nullptr;
+  const auto is_deleted = [start](const auto& segment) { return segment.next <= start; };
+  abandoned_ |= log == nullptr || log->has_garbage() || std::ranges::any_of(log->segments(), is_deleted);
 }
 
 void Copier::pause_until(SteadyTime time) {
@@ -220,8 +228,15 @@ bool Copier::copy_partition() {
   CheckpointedPartition& wanted = checkpoint_.partitions[next_];
   if (log_ == nullptr) {
     begin_partition(wanted);
+  } else if (context_.disk_exhausted && group() != kControllerGroup) {
+    if (!fails_since_) fails_since_ = context_.clock.steady();  // so it gives way to the controller's group
+    pause_until(context_.clock.steady() + kPauseWhenDiskIsFull);
   } else if (!asks_ && !answer_ && log_->end_offset() < wanted.log.end_offset) {
-    ask({group(), checkpoint_.snapshot.last_index, wanted.id, log_->end_offset().value, wanted.log.end_offset.value});
+    // The deletion may need this replica's vote, and the records may not fit its disk.
+    if (log_->unspilled_bytes() == 0 && context_.observer.is_being_deleted(wanted.id))
+      log_->skip_to(wanted.log.end_offset);
+    else
+      ask({group(), checkpoint_.snapshot.last_index, wanted.id, log_->end_offset().value, wanted.log.end_offset.value});
   } else if (log_->unspilled_bytes() > 0) {
     log_->spill(resume([this](const Result<void>& spilled) {
       if (!spilled) disk_failed(spilled.error());
@@ -264,9 +279,9 @@ Result<storage::PartitionLog*> Copier::open_log(const CheckpointedPartition& wan
   if (state->in_memory()) return nullptr;
   const Partition* const own = replica_.find(wanted.id);
   if (own == nullptr) {
-    made_.push_back(replica_.make_log(wanted.id, state->settings()));
-    made_.back()->create(Offset(0));
-    return with_segment_limits(*made_.back(), state->settings());
+    const auto& made = made_[wanted.id] = replica_.make_log(wanted.id, state->settings());
+    made->create(Offset(0));
+    return with_segment_limits(*made, state->settings());
   }
   if (has_parted(own->state, *state)) {
     context_.failed(group(), parted_from(source_), true);
@@ -344,7 +359,8 @@ void Copier::next_partition(bool exists) {
 
 bool Copier::close() {
   replica_.close();
-  if (!replica_.at_rest() || std::ranges::any_of(made_, [](const auto& log) { return log->busy(); })) return false;
+  if (!replica_.at_rest() || std::ranges::any_of(made_, [](const auto& made) { return made.second->busy(); }))
+    return false;
   if (abandoned_) {
     log_info("group {} abandons its copy", group().value);
     outcome_ = Outcome::abandoned;

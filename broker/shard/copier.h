@@ -10,7 +10,7 @@
 // Then the shard opens the group again. Until `closing` the replica answers heartbeats and votes. The copy counts
 // when its checkpoint has its name. After a crash, and after a copy that was abandoned, the logs are cut back to the old
 // checkpoint. If the leader has moved on meanwhile, it offers a newer checkpoint, and the next copy takes only the rest.
-// The leader is the first source. If a source fails, the copier asks the next replica.
+// The leader is the first source. If a source fails, the copier asks the next replica. It pauses while the disk is exhausted.
 //
 // The source may have purged a tombstone or an abort marker behind the end of the own log, which still has the records
 // that it stood for. Then the partition is copied from its start, as a new generation beside the old files.
@@ -21,6 +21,7 @@
 // Owner: Shard, whose turn calls step(). Thread safety: the shard's thread.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <set>
 #include <vector>
@@ -57,6 +58,8 @@ class Copier {
   bool is_stuck() const;
   CopyProgress progress() const { return progress_; }
   void abandon() { abandoned_ = true; }
+  /// Abandons the copy if it keeps files of the partition that could go: those below `start`, or those of an earlier copy.
+  void abandon_if_it_holds(const PartitionId& partition, Offset start);
   /// Set at the end.
   std::optional<Outcome> outcome() const { return outcome_; }
 
@@ -111,9 +114,10 @@ class Copier {
   std::vector<std::byte> file_;  ///< the leader's checkpoint while it arrives, and the own one while it is written
   Checkpoint checkpoint_;        ///< before it has arrived, only `snapshot` is set
   std::size_t next_ = 0;         ///< the partitions before it have their own logs in `checkpoint_`
-  storage::PartitionLog* log_ = nullptr;                      ///< of partition `next_`
-  std::vector<std::unique_ptr<storage::PartitionLog>> made_;  ///< of partitions that the replica does not have
-  std::optional<Offset> purged_at_start_;                     ///< the source's `purged_below` when that log was empty
+  storage::PartitionLog* log_ = nullptr;  ///< of partition `next_`
+  std::map<PartitionId, std::unique_ptr<storage::PartitionLog>>
+      made_;                               ///< of partitions that the replica does not have
+  std::optional<Offset> purged_at_start_;  ///< the source's `purged_below` when that log was empty
   std::set<PartitionId> deleted_;
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);  ///< callbacks hold it weakly
 };

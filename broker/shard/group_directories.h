@@ -26,6 +26,10 @@ class GroupDirectories {
   Result<void> make(RaftGroupId group, std::string_view file, ByteSpan content);
   /// Renames the directory durably, and begins to delete it. Blocking.
   Result<void> discard(RaftGroupId group, LogIndex left_at) { return discard(path_of(group), group, left_at); }
+  /// The same for the directory of one partition.
+  Result<void> discard(RaftGroupId group, const PartitionId& partition) {
+    return discard(path_of(group) + "/" + partition.text(), group, LogIndex());
+  }
   /// Begins to delete the directories that an earlier process has left behind. Blocking.
   Result<void> discard_leftovers();
 

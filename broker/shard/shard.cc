@@ -10,6 +10,7 @@
 #include "broker/shard/damage/healer.h"
 #include "broker/shard/group_directories.h"
 #include "broker/shard/journal_size.h"
+#include "broker/shard/reclaimer.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
@@ -91,7 +92,8 @@ Shard::Shard(ShardOptions options, ShardSeams seams)
       compactor_(std::make_unique<Compactor>(replicas_, context_, space_, options_.compaction)),
       healer_(std::make_unique<Healer>(DamageSite{replicas_, context_, space_, seams_.ask},
                                        fmt::format("{}/shard-{}/scrub", options_.data_directory, options_.id.value),
-                                       options_.scrub_period)) {
+                                       options_.scrub_period)),
+      reclaimer_(std::make_unique<Reclaimer>(replicas_, copiers_, context_, seams_.ask, *directories_)) {
   if (!journal_is_beside_data(options_))
     journal_disk_.emplace(seams_.disk, seams_.clock, options_.journal.directory,
                           SpaceLimits{.journal_bytes = options_.journal.capacity_bytes * options_.shards}, nullptr);
@@ -355,6 +357,7 @@ void Shard::housekeep() {
   const bool clock_trusted = trusts_clock();
   if (!draining_) compactor_->look(clock_trusted);
   if (!draining_) healer_->look();
+  if (!draining_) reclaimer_->look();
   for (auto& replica : replicas_) {
     replica->expire_memory();
     replica->end_quiet_direct_writes();

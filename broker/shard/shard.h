@@ -40,6 +40,7 @@ namespace sluice::broker {
 class Compactor;
 class Healer;
 class GroupDirectories;
+class Reclaimer;
 
 struct ShardOptions {
   ShardId id;
@@ -263,6 +264,7 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   std::map<RaftGroupId, SteadyTime> copies_again_at_;    ///< of groups whose stuck copy has given way
   std::unique_ptr<Compactor> compactor_;
   std::unique_ptr<Healer> healer_;
+  std::unique_ptr<Reclaimer> reclaimer_;
   struct Leaving {
     LogIndex left_at;
     UniqueFunction<void()> done;

@@ -45,6 +45,7 @@ void Shard::begin_copy(Replica& replica) {
   if (!offer || draining_ || replica.stopped() || copy_progress(group) ||
       seams_.clock.steady() < copies_again_at_[group])
     return;
+  if (context_.disk_exhausted && group != kControllerGroup) return;
   if (!copier) {
     const LogIndex least = is_empty && !options_.copies_older_checkpoints ? invited_at_[group] : LogIndex();
     copier = std::make_unique<Copier>(replica, context_, seams_.ask, std::move(*offer), least);

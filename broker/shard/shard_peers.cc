@@ -77,8 +77,9 @@ void Shard::answer(const CopyQuestion& question, CopyAnswered done) {
   };
   // A repair may ask for days. So it delays purges only while it fetches purged offsets, where one would make it begin again.
   const Partition* const partition = question.partition ? replica->find(*question.partition) : nullptr;
-  if (!question.repairs ||
-      (partition != nullptr && partition->log && question.from < partition->log->purged_below().value))
+  const bool asks_for_start = question.partition && question.end == 0;
+  if ((!question.repairs && !asks_for_start) || (question.repairs && partition != nullptr && partition->log &&
+                                                 question.from < partition->log->purged_below().value))
     compactor_->serves_copy(question.group);
   if (question.repairs) {
     // The damage may be the reason why the own copy is stuck. That copy must not block the repair in turn.

@@ -26,6 +26,7 @@ void Shard::check_space(std::size_t unspilled_bytes) {
   if (journal_disk_) journal_disk_->check(0, 0);
   journal_->set_small(journal_disk.scarce());
   const SteadyTime now = seams_.clock.steady();
+  context_.disk_exhausted = space_.exhausted() || journal_disk.exhausted();
   context_.reserve_spent = space_.spent();
   if (journal_->waits_for_space() && !journal_disk_ && now >= next_release_) {
     next_release_ = now + kReleaseEvery;
@@ -58,7 +59,7 @@ void Shard::repeat_checkpoint() {
   std::vector<Replica*> freeing;
   for (const auto& one : replicas_)
     if (!one->stopped() && one->wants_checkpoint() && one->garbage().bytes > 0) freeing.push_back(one.get());
-  std::ranges::stable_sort(freeing, std::greater{}, [](const Replica* one) { return one->garbage().bytes; });
+  std::ranges::sort(freeing, std::greater{}, [](const Replica* one) { return one->garbage().bytes; });
   const std::uint64_t free = space_.space().value_or(storage::DiskSpace()).free_bytes;
   const auto lack_of = [&](const Replica& one) { return std::max(cost_of(one), free + 1) - free; };
   for (Replica* const one : freeing) {

@@ -64,6 +64,7 @@ void SpaceGuard::check(std::uint64_t unspilled_bytes, std::uint64_t checkpoint_b
   if (!full_ || has_spare_room)
     if (const auto filled = reserve_->fill(); !filled && filled.error().code == Errc::no_space)
       write_refused(filled.error().message);
+  exhausted_ = clock_.steady() < refused_until_ || space->free_bytes < wanted - limits_.min_free_bytes / 2;
   spent_ = full_ && space->free_bytes < reserve_->piece_bytes() && reserve_->missing_bytes() > reserve_->held_bytes();
 }
 

@@ -63,6 +63,8 @@ class SpaceGuard {
   /// Releases a piece for a small file, if the disk needs that.
   void make_room();
   bool full() const { return full_; }
+  /// Half of the minimum is gone, too. Followers take no more records then.
+  bool exhausted() const { return exhausted_; }
   /// The disk has no room, and the rest of the reserve is kept for commands.
   bool spent() const { return spent_; }
   /// The disk has little room left: files that nobody needs are to be deleted now.
@@ -86,7 +88,7 @@ class SpaceGuard {
   bool scarce_ = false;
   SteadyTime refused_until_{0};
   const std::unique_ptr<Reserve> reserve_;
-  bool spent_ = false;
+  bool exhausted_ = false, spent_ = false;
   bool free_space_misleads_ = false;  ///< the reserve was needed beside free space, as under a quota
 };
 

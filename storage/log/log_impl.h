@@ -86,6 +86,9 @@ class PartitionLog::Impl final : public TailHolder, public std::enable_shared_fr
   void roll();
   Offset sealed_end() const;
   std::optional<std::int64_t> unsealed_since_ms() const;
+  void remove_leftovers() {
+    prepare([](const Result<void>&) {});  // the next use of the files reports an error
+  }
   void new_generation(UniqueFunction<void(Result<std::uint32_t>)> done);
   void replace(const SegmentState& state, Offset next);
   void discard(Offset base, std::uint32_t generation);

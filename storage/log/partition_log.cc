@@ -334,6 +334,7 @@ Offset PartitionLog::sealed_end() const { return impl_->sealed_end(); }
 std::optional<std::int64_t> PartitionLog::unsealed_since_ms() const { return impl_->unsealed_since_ms(); }
 const std::string& PartitionLog::directory() const { return impl_->directory(); }
 const LogOptions& PartitionLog::options() const { return impl_->options(); }
+void PartitionLog::remove_leftovers() { impl_->remove_leftovers(); }
 void PartitionLog::new_generation(UniqueFunction<void(Result<std::uint32_t>)> done) {
   impl_->new_generation(std::move(done));
 }

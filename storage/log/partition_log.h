@@ -305,6 +305,8 @@ class PartitionLog {
   void read_heads(Offset offset, std::size_t max_bytes, Offset limit, UniqueFunction<void(Result<LogRead>)> done);
   const std::string& directory() const;
   const LogOptions& options() const;
+  /// Removes the bytes that a crash or an unfinished copy has left, as the first use of the files would.
+  void remove_leftovers();
   /// Returns a generation that no file of the log has. Errors: as spill().
   void new_generation(UniqueFunction<void(Result<std::uint32_t>)> done);
   /// Puts a synced file in place of the sealed segments that have the offsets [segment.base, next).

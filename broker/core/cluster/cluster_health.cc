@@ -31,6 +31,18 @@ void describe_damaged_groups(const ClusterView& view, NodeId self, ClusterHealth
   }
 }
 
+void describe_full_groups(const ClusterView& view, NodeId self, ClusterHealth& health) {
+  const auto first = std::ranges::find(health.faults, "disk_full", &ClusterHealth::Fault::code);
+  if (first == health.faults.end()) return;
+  const auto count =
+      std::ranges::count_if(view.groups(), [&](const auto& group) { return lacks_space(view, group.first, self); });
+  if (count == 0) return;
+  health.faults.push_back({first->node, "groups_without_space",
+                           fmt::format("{} of {} groups refuse records, because too few of their replicas have room. "
+                                       "`sluice topic delete` and `sluice topic trim` free space.",
+                                       count, view.groups().size())});
+}
+
 void describe_faults(const ClusterView& view, NodeId node, std::vector<ClusterHealth::Fault>& all) {
   const NodeFaults& faults = view.faults(node);
   const bool has_sound_copies =
@@ -182,6 +194,18 @@ std::vector<NodeId> sound_voters(const ClusterView& view, RaftGroupId group, con
   return sound;
 }
 
+bool lacks_space(const ClusterView& view, RaftGroupId group, NodeId self) {
+  const GroupReplicas replicas = view.replicas(group, self);
+  const auto is_full = [&](NodeId node) { return view.faults(node).disk_full && !view.is_down(node); };
+  // A damaged replica still stores new records.
+  const auto takes_records = [&](NodeId node) {
+    return !view.faults(node).disk_full && !view.is_down(node) &&
+           (std::ranges::binary_search(replicas.in_sync, node) || view.faults(node).damaged.contains(group));
+  };
+  return group != kControllerGroup && std::ranges::any_of(replicas.voters, is_full) &&
+         2 * std::ranges::count_if(replicas.voters, takes_records) <= std::ssize(replicas.voters);
+}
+
 bool outlives(const ClusterView& view, const std::vector<NodeId>& sound, std::size_t voters,
               const std::function<bool(NodeId)>& is_lost) {
   return std::ranges::any_of(sound, [&](NodeId leader) {
@@ -205,6 +229,7 @@ ClusterHealth health_of(const ClusterView& view, NodeId self) {
   for (const ClusterHealth::Member& member : health.members)
     if (!member.down) describe_faults(view, member.row.id, health.faults);
   describe_damaged_groups(view, self, health);
+  describe_full_groups(view, self, health);
   describe_links(view, health);
   describe_clones(view, health);
   health.whole = !health.members.empty() && health.faults.empty() &&

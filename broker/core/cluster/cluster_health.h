@@ -49,6 +49,8 @@ inline constexpr std::string_view kRepairAdvice =
 bool is_newly_founded(const ClusterView& view, RaftGroupId group);
 /// The voters that could take over: they are up, in sync and without a fault.
 std::vector<NodeId> sound_voters(const ClusterView& view, RaftGroupId group, const GroupReplicas& replicas);
+/// Whether some voters have full disks, and the sound ones are no majority. The group's leader refuses records then.
+bool lacks_space(const ClusterView& view, RaftGroupId group, NodeId self);
 /// Whether one of the `sound` voters still has direct links to a majority of all `voters`, when some nodes are lost.
 bool outlives(const ClusterView& view, const std::vector<NodeId>& sound, std::size_t voters,
               const std::function<bool(NodeId)>& is_lost);

@@ -32,6 +32,9 @@ void LastingFaults::filter(ClusterHealth& health) const {
       std::ranges::any_of(health.members, [](const auto& one) { return one.down && !one.replaced; });
   if (leaderless_ > 0 && !has_failure) health.without_leader = 0;
   if (behind_ > 0) health.lacking_replicas = 0;
+  // The successor of a full node hears its other follower a moment later.
+  if (behind_ > 0 && !has_failure)
+    std::erase_if(health.faults, [](const auto& fault) { return fault.code == "groups_without_space"; });
   if (unlinked_ > 0) std::erase_if(health.faults, is_of_link);
 }
 

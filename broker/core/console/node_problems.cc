@@ -136,6 +136,10 @@ struct Finder {
           "all replicas of a Raft group are damaged: some records are not served",
           "`sluice topic trim TOPIC --damaged --dry-run` lists the lost records; the logs of the damaged nodes name "
           "each topic and file");
+    if (std::ranges::count(health.faults, "groups_without_space", &ClusterHealth::Fault::code) > 0)
+      add(Severity::error, "groups_without_space",
+          "too few replicas of some Raft groups have room on their disks: producing is refused, reading goes on",
+          "delete topics or old records (`sluice topic delete`, `sluice topic trim`), or make the full disks larger");
     if (node.faults.clock_ahead.count() != 0)
       add(Severity::warning, "clock_wrong", "the clock is a minute or more from those of the other nodes",
           "look at the time service (`timedatectl`); `sluice cluster status` shows the difference");

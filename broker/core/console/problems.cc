@@ -31,6 +31,7 @@ constexpr std::array kKnownProblems = {
     KnownProblem{"nodes_down", "nodes", true, true},
     KnownProblem{"groups_without_leader", "nodes", true, true},
     KnownProblem{"all_replicas_damaged", "nodes", true, true},
+    KnownProblem{"groups_without_space", "nodes", true, true},
     KnownProblem{"replicas_behind", "nodes", false, true},
     KnownProblem{"node_replaced", "nodes", false, true},
     KnownProblem{"zones_broken", "nodes", false, true},

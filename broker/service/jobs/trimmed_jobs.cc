@@ -23,7 +23,7 @@ struct WaitingTrim {
 
 void await_saved_jobs(ServiceContext& context, WaitingTrim trim) {
   const std::vector<QueueLeader*> leaders = context.service<QueueLeaders>().in(trim.partition);
-  if (leaders.empty() || context.draining || context.shard->disk_full()) return trim.done();
+  if (leaders.empty() || context.draining || leaders.front()->replica()->lacks_room()) return trim.done();
   Replica& replica = *leaders.front()->replica();
   const Offset start = std::min(replica.find(trim.partition)->state.start_offset(), trim.before);
   const Offset first = replica.queues().first_job_for_spool(trim.partition, {start, trim.before});
@@ -87,7 +87,7 @@ void give_up_in_spool(SpoolSite& site, const LostOffsets& lost) {
 void save_jobs_from_trim(ServiceContext& context, const PartitionId& partition, Offset before,
                          UniqueFunction<void()> done) {
   const std::vector<QueueLeader*> leaders = context.service<QueueLeaders>().in(partition);
-  if (leaders.empty() || context.shard->disk_full()) return done();
+  if (leaders.empty() || leaders.front()->replica()->lacks_room()) return done();
   // The boards may have delayed jobs that are not applied yet. One commit covers all queues of the Raft group.
   leaders.front()->commit(
       [&context, trim = WaitingTrim{partition, before, std::move(done)}](const Result<void>&) mutable {

@@ -88,7 +88,8 @@ int show_cluster(Session& session, const ClusterOptions& given) {
       session.print(given.output == "json" ? cluster_json(last) : cluster_table(last, session.terminal.colour_out));
   if (printed != kDone || last.whole) return printed;
   const bool is_damaged = std::ranges::count(last.faults, "all_replicas_damaged", &ClusterFault::code) > 0;
-  return last.groups_without_leader > 0 || is_damaged ? kNotServed : kNotWhole;
+  const bool is_full = std::ranges::count(last.faults, "groups_without_space", &ClusterFault::code) > 0;
+  return last.groups_without_leader > 0 || is_damaged || is_full ? kNotServed : kNotWhole;
 }
 
 int upgrade_cluster(Session& session, const ClusterOptions& given) {
