@@ -14,13 +14,15 @@ constexpr std::size_t kMostReadAhead = 4U << 20;
 constexpr std::uint32_t kTrailingEntries = 20'000;
 }  // namespace
 
-GroupLog::GroupLog(RaftGroupId group, ReplicaContext& context, Events& events, DirectWrites& direct)
+GroupLog::GroupLog(RaftGroupId group, std::string directory, ReplicaContext& context, Events& events,
+                   DirectWrites& direct)
     : group_(group),
       context_(context),
       events_(events),
       direct_(direct),
       raft_(group, context.self, fmt::format("node-{}", context.self.value), context.raft_options, context.random,
-            *this) {
+            *this),
+      lost_(context.disk, std::move(directory)) {
   recovery_.first_index = LogIndex(1);
 }
 
@@ -88,6 +90,7 @@ HardState GroupLog::start_state() const { return RaftGroup::start_state(context_
 Result<void> GroupLog::start() {
   recovery_.hard_state = start_state();
   recovered_to_ = LogIndex(applied_.value + entries_.size());
+  lost_.regain({entries_.empty() ? applied_term_ : entries_.back().term, recovered_to_});
   auto started = raft_.start(recovery_, now());
   recovery_ = {};
   return started;

@@ -10,9 +10,12 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
+#include <string>
 #include <utility>
 
 #include "broker/core/cluster/cluster_view.h"
+#include "broker/group/loss_mark.h"
 #include "broker/raft/raft_group.h"
 #include "storage/journal/journal.h"
 
@@ -61,7 +64,7 @@ class GroupLog final : private RaftOutput {
     SnapshotMeta checkpoint;
   };
 
-  GroupLog(RaftGroupId group, ReplicaContext& context, Events& events, DirectWrites& direct);
+  GroupLog(RaftGroupId group, std::string directory, ReplicaContext& context, Events& events, DirectWrites& direct);
   ~GroupLog() override;
 
   // ---- Start-up ----
@@ -70,6 +73,7 @@ class GroupLog final : private RaftOutput {
   /// An entry that the journal holds, in its order. Those that the checkpoint covers are dropped.
   void recovered_entry(const storage::JournalEntry& entry, const SharedBytes& payload);
   void recovered_vote(const storage::JournalVote& vote);
+  void recovered_files(std::span<const storage::DirEntry> files) { lost_.find(files); }
   /// That was all. Errors: corrupt (entries are missing behind the checkpoint).
   Result<void> recovered() const;
   /// Adds a configuration with only this node to the recovered log, so many terms later. The caller makes the returned
@@ -272,11 +276,11 @@ class GroupLog final : private RaftOutput {
   LogIndex read_to_;                       ///< up to here they were asked for
   std::size_t read_bytes_ = 0;             ///< of those asked for and not applied
   std::optional<Offer> offer_;
-  std::optional<std::pair<Term, LogIndex>> lost_;  ///< the last entry that this replica has acknowledged and lost
-  std::map<NodeId, Millis> answered_;              ///< when each follower last did
-  std::deque<std::size_t> applied_sizes_;          ///< of the last entries, which a replica in sync may lack
-  std::size_t applied_bytes_ = 0;                  ///< their sum
-  LogIndex in_sync_from_;                          ///< the entry before them
+  LossMark lost_;
+  std::map<NodeId, Millis> answered_;      ///< when each follower last did
+  std::deque<std::size_t> applied_sizes_;  ///< of the last entries, which a replica in sync may lack
+  std::size_t applied_bytes_ = 0;          ///< their sum
+  LogIndex in_sync_from_;                  ///< the entry before them
   Millis led_since_{0};
   LogIndex progress_;  ///< the highest index that some leader has committed, as far as this replica knows
   Millis progressed_at_{0};

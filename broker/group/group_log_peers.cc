@@ -94,30 +94,33 @@ bool GroupLog::contradicts_applied(const RaftMessage& message) {
 /// again in its term, so the replica answers with a later term. Until it has them again, it votes as if it had them.
 bool GroupLog::passes_despite_loss(const RaftMessage& message) {
   if (message.kind == RaftMessage::Kind::vote)
-    return !lost_ || std::pair(message.last_log_term, message.last_log_index) >= *lost_;
+    return lost_.is_covered_by({message.last_log_term, message.last_log_index});
   if (!message.acknowledged || message.term < term() || !raft_.checkpoint()) return true;
   if (raft_.has_entry(message.prev_index, message.prev_term)) {
-    if (lost_ && std::pair(message.prev_term, message.prev_index) >= *lost_) lost_.reset();
+    lost_.regain({message.prev_term, message.prev_index});
     return true;
   }
-  if (!lost_)
+  if (!lost_.is_set())
     log_error(
         "group {}: this node has acknowledged entry {}, and has lost it. Its directory is an older copy, or its disk "
         "does not keep synced data. It copies the entries again",
         group_.value, message.prev_index.value);
-  lost_ = std::max(lost_, std::optional(std::pair(message.prev_term, message.prev_index)));
   RaftMessage refusal;
   refusal.kind = RaftMessage::Kind::append_result;
   refusal.from = message.to;
   refusal.to = message.from;
   refusal.term = message.term.next();
   refusal.rejected = message.prev_index;
-  send(std::move(refusal));
+  // No later leader knows of the loss, so the mark must be durable before this term ends.
+  lost_.raise({message.prev_term, message.prev_index}, [this, refusal] {
+    if (!stopped_) send(refusal);
+  });
+  context_.wake();
   return false;
 }
 
 void GroupLog::send(RaftMessage message) {
-  if (lost_ && message.kind == RaftMessage::Kind::vote) return;
+  if (lost_.is_set() && message.kind == RaftMessage::Kind::vote) return;
   if (!context_.send)
     return log_debug("group {}: a message for node {} has no way to leave", group_.value, message.to.value);
   const bool is_beat = message.kind == RaftMessage::Kind::append && message.entry_count == 0 &&

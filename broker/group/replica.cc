@@ -29,7 +29,7 @@ std::optional<PartitionId> partition_of_directory(const std::string& name) {
 
 Replica::Replica(RaftGroupId group, std::string directory, ReplicaContext& context)
     : context_(context),
-      log_(group, context, *this, direct_),
+      log_(group, directory, context, *this, direct_),
       group_{.id = group, .directory = std::move(directory), .context = context, .log = log_},
       deleted_logs_(context.disk, group_.directory),
       queues_(std::make_unique<QueueMachine>(group_, appends_, partitions_)),

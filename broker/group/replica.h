@@ -65,6 +65,7 @@ class Replica final : private GroupLog::Events {
   /// Takes the entries behind the checkpoint from a closed replica, in place of those of the journal.
   void succeed(const Legacy& legacy);
   void recovered_vote(const storage::JournalVote& vote) { log_.recovered_vote(vote); }
+  void recovered_files(std::span<const storage::DirEntry> files) { log_.recovered_files(files); }
   /// That was all. Errors: corrupt (entries are missing behind the checkpoint).
   Result<void> recovered() const { return log_.recovered(); }
   GroupLog::Unapplied force_alone(std::uint64_t more_terms) { return log_.force_alone(more_terms); }

@@ -252,6 +252,7 @@ Result<Shard::Opened> Shard::load(Replica& replica, bool of_any_cluster) {
   // The last process may have been killed before the checkpoint's name was durable. The name must be durable before the
   // journal releases entries, and before the older checkpoint is removed.
   if (auto synced = storage::sync_dir_blocking(seams_.disk, replica.directory()); !synced) return fail(synced.error());
+  replica.recovered_files(*entries);
   report_unknown(*entries, replica);
   return opened;
 }

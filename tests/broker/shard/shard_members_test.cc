@@ -134,11 +134,14 @@ struct ShardFollows : ::testing::Test, ShardMachine {
 
 TEST_F(ShardFollows, AReplicaThatHasLostAnAcknowledgedEntryEndsTheTermAndVotesAsIfItHadIt) {
   std::vector<RaftMessage> sent;
-  shard().connect_peers(
-      [&](RaftGroupId group, RaftMessage message) {
-        if (group == kGroup) sent.push_back(std::move(message));
-      },
-      [](NodeId, const CopyQuestion&, CopyAnswered) {});
+  const auto connect = [&] {
+    shard().connect_peers(
+        [&](RaftGroupId group, RaftMessage message) {
+          if (group == kGroup) sent.push_back(std::move(message));
+        },
+        [](NodeId, const CopyQuestion&, CopyAnswered) {});
+  };
+  connect();
   beat(7, 2);
   ASSERT_EQ(sent.size(), 1U);
   EXPECT_EQ(sent[0].term, Term(3));
@@ -157,6 +160,9 @@ TEST_F(ShardFollows, AReplicaThatHasLostAnAcknowledgedEntryEndsTheTermAndVotesAs
     EXPECT_EQ(std::ranges::count(sent, RaftMessage::Kind::vote, &RaftMessage::kind), 0) << "it must not lead";
     return std::ranges::any_of(sent, &RaftMessage::granted);
   };
+  EXPECT_FALSE(votes_for(5));
+  ASSERT_TRUE(crash());
+  connect();
   EXPECT_FALSE(votes_for(6));
   EXPECT_TRUE(votes_for(7));
   shard().connect_peers({}, {});
