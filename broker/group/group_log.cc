@@ -75,6 +75,12 @@ void GroupLog::recovered_vote(const storage::JournalVote& vote) {
   if (vote.term >= recovery_.hard_state.term) recovery_.hard_state = {vote.term, vote.vote};
 }
 
+void GroupLog::recovered_commit(TermAndIndex entry) {
+  const auto [term, index] = entry;
+  if (index > applied_ && place_of(index) < entries_.size() && entries_[place_of(index)].term == term)
+    applied_before_ = entry;
+}
+
 GroupLog::Unapplied GroupLog::force_alone(std::uint64_t more_terms) {
   const Term later = start_state().term.plus(more_terms);
   const RaftConfiguration alone{{context_.self, fmt::format("node-{}", context_.self.value), ServerRole::voter}};

@@ -6,6 +6,7 @@
 // Owner: Replica. Thread safety: the shard's thread.
 #pragma once
 
+#include <algorithm>
 #include <deque>
 #include <map>
 #include <memory>
@@ -74,6 +75,8 @@ class GroupLog final : private RaftOutput {
   void recovered_entry(const storage::JournalEntry& entry, const SharedBytes& payload);
   void recovered_vote(const storage::JournalVote& vote);
   void recovered_files(std::span<const storage::DirEntry> files) { lost_.find(files); }
+  /// An earlier process has applied this entry. That counts only if the recovered log has it.
+  void recovered_commit(TermAndIndex entry);
   /// That was all. Errors: corrupt (entries are missing behind the checkpoint).
   Result<void> recovered() const;
   /// Adds a configuration with only this node to the recovered log, so many terms later. The caller makes the returned
@@ -128,6 +131,8 @@ class GroupLog final : private RaftOutput {
   // ---- Applying ----
   LogIndex applied_index() const { return applied_; }
   Term applied_term() const { return applied_term_; }
+  /// The last entry that this replica has applied, now or before its start.
+  TermAndIndex known_commit() const { return std::max(applied_before_, {applied_term_, applied_}); }
   bool has_committed() const { return applied_ < commit_; }
   /// The next entry to apply; nullptr: there is none, or it is being read back, and the next turn has it.
   const SharedBytes* next();
@@ -264,6 +269,7 @@ class GroupLog final : private RaftOutput {
   std::deque<StoredEntry> entries_;        ///< [applied_ + 1, last index], payloads in memory where possible
   LogIndex applied_, commit_;
   Term applied_term_;
+  TermAndIndex applied_before_;
   std::deque<ToJournal> to_journal_;
   std::size_t examined_ = 0;  ///< so many of these were offered to the direct writes
   std::deque<InJournal> in_journal_;

@@ -43,7 +43,7 @@ void GroupLog::persist_hard_state(const HardState& state) {
 void GroupLog::persist_entries(LogIndex first, std::span<const Entry> entries) {
   CHECK(first > applied_ && first.value <= applied_.value + 1 + entries_.size(),
         "entries follow the log without a gap");
-  // After a start, a replica does not know which of its last entries were committed.
+  // After a start, a replica does not know which entries of its last second were committed.
   if (const std::size_t dropped = entries_.size() - place_of(first); dropped > 0 && first <= recovered_to_)
     log_warn(
         "group {}: this node drops {} entries that its leader lacks. They were not committed, unless another node was "

@@ -81,7 +81,9 @@ Error parted_from(NodeId leader) {
 bool GroupLog::contradicts_applied(const RaftMessage& message) {
   const bool of_leader = message.kind == RaftMessage::Kind::append || message.snapshot;
   if (!of_leader || message.term < term() || message.term <= applied_term_) return false;
-  const auto is_foreign = [this](LogIndex index, Term of) { return index <= applied_ && of > applied_term_; };
+  const auto is_foreign = [&](LogIndex index, Term of) {
+    return (index <= applied_ && of > applied_term_) || (index <= applied_before_.second && of > applied_before_.first);
+  };
   bool contradicts = message.snapshot ? is_foreign(message.snapshot->last_index, message.snapshot->last_term)
                                       : is_foreign(message.prev_index, message.prev_term);
   for (std::size_t nth = 0; nth < message.entries.size(); ++nth)

@@ -66,6 +66,7 @@ class Replica final : private GroupLog::Events {
   void succeed(const Legacy& legacy);
   void recovered_vote(const storage::JournalVote& vote) { log_.recovered_vote(vote); }
   void recovered_files(std::span<const storage::DirEntry> files) { log_.recovered_files(files); }
+  void recovered_commit(TermAndIndex entry) { log_.recovered_commit(entry); }
   /// That was all. Errors: corrupt (entries are missing behind the checkpoint).
   Result<void> recovered() const { return log_.recovered(); }
   GroupLog::Unapplied force_alone(std::uint64_t more_terms) { return log_.force_alone(more_terms); }

@@ -12,16 +12,17 @@ bool DiskProbe::is_slow(storage::Disk& disk, SteadyTime now) {
 
 /// An error is an answer, too. The writers of real data deal with full and failing disks.
 void DiskProbe::write(storage::Disk& disk) {
-  static constexpr std::byte kByte{0};
   if (!target_->file) target_->file = disk.open(path_, {.create = true, .writable = true}).value_or(nullptr);
   if (!target_->file) return;
   target_->busy = true;
-  target_->file->write(0, {&kByte, 1}, storage::WriteSync::none, [target = target_](const Result<void>&) {
-    target->file->sync([target](const Result<void>&) {
-      target->busy = false;
-      ++target->syncs;
-    });
-  });
+  target_->content = content_();
+  target_->file->write(0, as_bytes(target_->content), storage::WriteSync::none,
+                       [target = target_](const Result<void>&) {
+                         target->file->sync([target](const Result<void>&) {
+                           target->busy = false;
+                           ++target->syncs;
+                         });
+                       });
 }
 
 }  // namespace sluice::broker

@@ -211,6 +211,7 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   void begin_copy(Replica& replica);
   bool continue_copy(std::unique_ptr<Copier>& copier);
   bool remove_closed();
+  std::string probe_path() const;
   std::string journal_id_path() const;
   Result<void> check_journal_is_there() const;
   Result<void> check_journal_id() const;

@@ -1,6 +1,7 @@
 // Shard, as its links to other nodes see it.
 #include <fmt/core.h>
 
+#include "broker/shard/applied_notes.h"
 #include "broker/shard/compactor.h"
 #include "broker/shard/damage/healer.h"
 #include "broker/shard/shard.h"
@@ -29,14 +30,19 @@ void Shard::was_paused() {
   followers_tick_from_ = std::chrono::duration_cast<Millis>(seams_.clock.steady()) + Millis(options_.raft.heartbeat_ms);
 }
 
+std::string Shard::probe_path() const {
+  return fmt::format("{}/shard-{}/probe", options_.data_directory, options_.id.value);
+}
+
 NodeFaults Shard::look_for_faults() {
   // A journal can also wait for its next file, so the time of its last progress identifies the wait.
   const bool owes = !journal_->clean() && !journal_->waits_for_space();
   const std::uint64_t owed = owes ? static_cast<std::uint64_t>(durable_at_.count()) + 1 : 0;
   NodeFaults faults{.disk_full = disk_full(), .disk_slow = syncs_.is_slow(owed, seams_.clock.steady())};
   if (probes_.empty()) {
-    probes_.emplace_back(fmt::format("{}/shard-{}/probe", options_.data_directory, options_.id.value));
-    if (journal_disk_) probes_.emplace_back(options_.journal.directory + ".probe");
+    const auto notes = [this] { return applied_notes_of(replicas_); };
+    probes_.emplace_back(probe_path(), notes);
+    if (journal_disk_) probes_.emplace_back(options_.journal.directory + ".probe", notes);
   }
   if (!draining_ && !dead_)
     for (DiskProbe& probe : probes_) faults.disk_slow |= probe.is_slow(seams_.disk, seams_.clock.steady());

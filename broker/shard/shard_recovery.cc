@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "broker/shard/applied_notes.h"
 #include "broker/shard/group_directories.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/log.h"
@@ -259,6 +260,7 @@ Result<Shard::Opened> Shard::load(Replica& replica, bool of_any_cluster) {
 
 Result<void> Shard::recover() {
   if (const auto replayed = replay(); !replayed) return fail(replayed.error());
+  recover_applied_notes(seams_.disk, probe_path(), replicas_);
   return start_journal().and_then([this] { return start_groups(); });
 }
 

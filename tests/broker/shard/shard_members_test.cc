@@ -168,6 +168,33 @@ TEST_F(ShardFollows, AReplicaThatHasLostAnAcknowledgedEntryEndsTheTermAndVotesAs
   shard().connect_peers({}, {});
 }
 
+TEST_F(ShardFollows, AfterACrashItDropsOnlyEntriesThatWereNotCommitted) {
+  const auto append = [&](std::uint64_t term, std::uint64_t index, std::uint64_t previous_term) {
+    RaftMessage message;
+    message.from = NodeId(2);
+    message.to = NodeId(1);
+    message.term = Term(term);
+    message.prev_index = message.leader_commit = LogIndex(index - 1);
+    message.prev_term = Term(previous_term);
+    message.entries = {{Term(term), EntryType::barrier, {}}};
+    message.entry_count = 1;
+    shard().receive(kGroup, message);
+    run();
+    shard().look_for_faults();
+    run(std::chrono::seconds(1));
+  };
+  append(2, 2, 1);
+  append(2, 3, 2);
+  ASSERT_TRUE(crash());
+  append(3, 3, 2);
+  EXPECT_FALSE(fatal_error);
+  ASSERT_TRUE(crash());
+  ASSERT_EQ(replica().applied_index(), LogIndex(1));
+  append(4, 2, 1);
+  ASSERT_TRUE(fatal_error);
+  EXPECT_EQ(fatal_error->code, Errc::in_use);
+}
+
 TEST_F(ShardFollows, AfterAPauseItReadsHeartbeatsBeforeItStandsForElection) {
   const SteadyTime until = scheduler.now() + std::chrono::seconds(5);
   scheduler.pause(clock().owner(), until);
