@@ -99,6 +99,7 @@ Result<std::vector<std::string>> Recovery::run() {
 // ---- The shards ----
 
 void Recovery::add_shard(ShardOptions options, std::shared_ptr<ProducerBudget> producers) {
+  options.housekeeping = kOldestRecoverable;  // no retention or compaction by settings that may be outdated
   options.node = single_.node;
   options.cluster_id = single_.cluster_id;
   shards_.push_back(std::make_unique<Shard>(
@@ -227,12 +228,21 @@ Result<void> Recovery::mend_rows() {
   return write_rows(std::move(writes));
 }
 
-/// The next start finishes a topic that is being created. Its partitions that exist stay as they are.
+/// The next start finishes a topic that is being created. Its partitions that exist get the row's settings now, because
+/// retention may run before the controller does.
 Result<void> Recovery::mend_topic(const TopicInfo& topic) {
   std::size_t missing = 0;
+  TopicSettings settings = topic.settings;
+  settings.kept.clear();
+  settings.inherited.clear();
   for (PartitionIndex index(0); const PartitionPlacement& placed : topic.partitions) {
-    if (placed.group != kControllerGroup && find(topic, index) == nullptr) ++missing;
+    const Partition* const partition = find(topic, index);
     index = index.next();
+    if (placed.group == kControllerGroup) continue;
+    if (partition == nullptr)
+      ++missing;
+    else if (partition->state.settings() != settings)
+      if (auto done = submit(placed.group, AlterPartitionCommand{partition->state.id(), settings}); !done) return done;
   }
   if (missing == 0 || topic.phase != TopicPhase::live) return {};
   mended_.push_back(

@@ -8,7 +8,7 @@ import subprocess
 import clients
 from broker import run_to_end, wait_until
 from cli import LIMIT_S, OnTerminal
-from confluent_kafka import Producer, TopicPartition
+from confluent_kafka import TIMESTAMP_LOG_APPEND_TIME, Producer, TopicPartition
 from native_client import Messages, NativeClient
 from nodes import NodesTest, copy_data, probe, return_to
 
@@ -130,6 +130,24 @@ class Survivor(NodesTest):
         member = clients.consumer(node, **{"group.id": "g"})
         self.addCleanup(member.close)
         self.assertEqual(member.committed([TopicPartition("early", 0)], LIMIT_S)[0].offset, 0)
+
+    def test_a_partition_gets_the_settings_that_it_has_missed(self):
+        node = self.machine()
+        self.topic("t", "--partitions", "8")
+        node.terminate()
+        copy = copy_data(node)
+        node.start()
+        self.ok("topic", "alter", "t", "--set", "message.timestamp.type=LogAppendTime")
+        node.terminate()
+        for name in "shard-1", "group-1", "group-3", "group-5", "group-7":
+            shutil.rmtree(node.data / name)
+            shutil.copytree(copy / name, node.data / name)
+        self.assertEqual(recover(node, "--yes")[0], 0)
+        producer, kinds = Producer(clients.common(node.start())), []
+        for partition in range(8):
+            producer.produce("t", "x", partition=partition, on_delivery=lambda _, message: kinds.append(message.timestamp()[0]))
+        producer.flush(LIMIT_S)
+        self.assertEqual(kinds, [TIMESTAMP_LOG_APPEND_TIME] * 8)
 
 
 class OldCopy(NodesTest):
