@@ -94,7 +94,7 @@ struct SubscribedPartition {
   LeaderEpoch leader_epoch{-1};
   Offset high_watermark{0};
   bool memory = false;  ///< the topic is a memory topic
-  RecoveredEnd recovered = {};
+  std::vector<RecoveredEnd> recovered = {};
 };
 
 struct Delivery {

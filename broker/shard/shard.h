@@ -10,6 +10,7 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -111,9 +112,10 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   /// The first half of recover(). Returns the time of the newest entry; 0: there is none. With `of_any_cluster`, the
   /// checkpoints may name another cluster. `reader` gets the journal's entries, too.
   Result<WallTime> replay(bool of_any_cluster = false, storage::JournalVisitor* reader = nullptr);
+  using MoreTerms = std::function<std::uint64_t(const Replica&)>;
   /// In place of the second half: makes this node the only server of each group, so many terms later. The groups then
   /// commit their whole logs. Blocking.
-  Result<void> start_alone(std::uint64_t more_terms);
+  Result<void> start_alone(const MoreTerms& more_terms);
 
   /// Gives a shard without the seams `send` and `ask` its way to other nodes.
   void connect_peers(UniqueFunction<void(RaftGroupId, RaftMessage)> send, AskForCopy ask) {

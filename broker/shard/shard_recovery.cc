@@ -310,10 +310,10 @@ Result<WallTime> Shard::replay(bool of_any_cluster, storage::JournalVisitor* rea
   return WallTime(visitor.newest_ms);
 }
 
-Result<void> Shard::start_alone(std::uint64_t more_terms) {
+Result<void> Shard::start_alone(const MoreTerms& more_terms) {
   std::vector<GroupLog::Unapplied> changes;
   changes.reserve(replicas_.size());
-  for (auto& replica : replicas_) changes.push_back(replica->force_alone(more_terms));
+  for (auto& replica : replicas_) changes.push_back(replica->force_alone(more_terms(*replica)));
   if (auto started = start_journal(); !started) return started;
   journal_->set_overdraft(true);
   for (const auto& [entry, payload] : changes) {

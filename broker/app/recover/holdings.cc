@@ -15,7 +15,11 @@ void note_cluster_row(std::string_view key, std::string_view value, Holdings& in
     const auto topic = decode_topic_row(*name, value);
     if (!topic) return;
     for (const auto* const partitions : {&topic->partitions, &topic->growing})
-      for (const PartitionPlacement& placed : *partitions) into.topics[placed.group].insert(topic->name);
+      for (const PartitionPlacement& placed : *partitions) {
+        into.topics[placed.group].insert(topic->name);
+        std::uint64_t& lowest = into.epoch_bases.try_emplace(placed.group, UINT64_MAX).first->second;
+        lowest = std::min(lowest, static_cast<std::uint64_t>(placed.epoch_base.value));
+      }
   } else if (key.starts_with(kGroupRowKeys)) {
     RaftGroupId group;
     std::from_chars(key.data() + kGroupRowKeys.size(), key.data() + key.size(), group.value);
@@ -118,6 +122,7 @@ Result<ReplicaChoice> choose_replicas(std::span<const Holdings> all, std::uint32
   const Holdings& controller = all[*with_rows];
   ReplicaChoice choice;
   choice.groups = least_groups;
+  choice.epoch_bases = controller.epoch_bases;
   const auto count = [&](const auto& by_group) {
     if (!by_group.empty()) choice.groups = std::max(choice.groups, by_group.rbegin()->first.value + 1);
   };

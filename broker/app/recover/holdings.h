@@ -4,6 +4,7 @@
 // chosen controller say which groups exist. Plain values; read_holdings() blocks, and changes no data.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <set>
@@ -28,9 +29,10 @@ struct Holdings {
   NodeId node;
   WallTime newest{0};
   std::map<RaftGroupId, std::pair<Term, LogIndex>> log_ends = {};  ///< empty replicas are left out
-  // These two also count the writes of `_cluster` that are not applied yet, and may fail.
+  // These three also count the writes of `_cluster` that are not applied yet, and may fail.
   std::map<RaftGroupId, GroupRow> rows = {};
   std::map<RaftGroupId, std::set<std::string>> topics = {};  ///< that have partitions in a group
+  std::map<RaftGroupId, std::uint64_t> epoch_bases = {};     ///< the lowest one of these partitions
 };
 
 /// Replays the journals of a directory's shards. Errors: those of a start.
@@ -42,6 +44,8 @@ struct ReplicaChoice {
   std::map<std::size_t, std::vector<RaftGroupId>> taken;
   std::vector<RaftGroupId> empty;  ///< they are lost, or had no partition
   Term highest_term;
+  /// As in Holdings. A group that was founded after a recovery has a low term, and high bases.
+  std::map<RaftGroupId, std::uint64_t> epoch_bases;
   std::vector<std::string> notes;  ///< whole sentences for the operator
 };
 

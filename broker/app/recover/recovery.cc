@@ -9,13 +9,13 @@
 #include "broker/app/shard_unit.h"
 #include "broker/core/balance/balance_state_key.h"
 #include "broker/core/groups/group_rows.h"
-#include "broker/core/partition/epoch_history.h"
+#include "broker/core/tables/tables.h"
 #include "broker/core/topics/coordinator_topics.h"
 
 namespace sluice::broker {
 namespace {
 
-/// Leader epochs have 31 bits, and rise by the age in seconds.
+/// Leader epochs have 31 bits, and follow the clock. A wrong one would use them up.
 constexpr std::chrono::years kOldestRecoverable{10};
 constexpr std::uint64_t kRevisionsASecond = 1U << 20;
 
@@ -76,14 +76,18 @@ Result<WallTime> Recovery::read() {
   }
   if (age > kOldestRecoverable)
     return fail(Errc::invalid_argument, "the data seems to be more than ten years old; set this machine's clock");
-  more_terms_ = static_cast<std::uint64_t>(age / std::chrono::seconds(1) + kLeastEpochLeap);
+  leaps_ = Leaps(seams_.clock.wall(), age);
+  read_at_ = seams_.clock.steady();
   return newest;
 }
 
 Result<std::vector<std::string>> Recovery::run() {
+  const auto more_terms = [this](const Replica& one) {
+    return leaps_.from(one.start_state().term.value + choice_.epoch_bases[one.group()]);
+  };
   auto done = gather()
                   .and_then([this] { return remove_leftovers(); })
-                  .and_then([this] { return lead_alone(more_terms_); })
+                  .and_then([&] { return lead_alone(more_terms); })
                   .and_then([this] { return mend_rows(); })
                   .and_then([this] { return end_transactions(); })
                   .and_then([this] { return forget_producers(); });
@@ -93,6 +97,7 @@ Result<std::vector<std::string>> Recovery::run() {
     for (PartitionIndex index(0); done && index.value < kCoordinatorPartitions; index = index.next())
       done = mend_positions(*positions, index);
   if (done) done = mend_queues();
+  if (done) done = turn_until([this] { return seams_.clock.steady() >= read_at_ + leaps_.least_duration(); });
   return done.and_then([this] { return finish(); }).map([this] { return mended_; });
 }
 
@@ -150,7 +155,7 @@ Result<void> Recovery::mark() {
   return write_identity(seams_.disk, settings_.data_dir, marked);
 }
 
-Result<void> Recovery::lead_alone(std::uint64_t more_terms) {
+Result<void> Recovery::lead_alone(const Shard::MoreTerms& more_terms) {
   std::vector<RaftGroupId> groups;
   for (const auto& shard : shards_) {
     if (auto started = shard->start_alone(more_terms); !started) return started;
@@ -213,10 +218,15 @@ Result<void> Recovery::forget_producers() {
 /// The next start writes the row of this node.
 Result<void> Recovery::mend_rows() {
   if (auto quiet = turn_until([this] { return !replica(kControllerGroup).changes_files(); }); !quiet) return quiet;
-  replica(kControllerGroup).skip_revisions(more_terms_ * kRevisionsASecond);
+  std::uint64_t newest = 0;
+  for (const std::string_view name : kPlatformTables)
+    if (const TableState* const table = replica(kControllerGroup).table(name))
+      newest = std::max(newest, table->revision());
+  replica(kControllerGroup).skip_revisions(leaps_.from(newest / kRevisionsASecond) * kRevisionsASecond);
   for (const auto& [key, row] : replica(kControllerGroup).table(kClusterTable)->rows())
     if (auto known = view_.apply_row(key, row.value, row.revision); !known) return known;
-  const std::int64_t floor = view_.epoch_floor() + static_cast<std::int64_t>(more_terms_);
+  const auto old_floor = static_cast<std::uint64_t>(std::max<std::int64_t>(view_.epoch_floor(), 0));
+  const auto floor = static_cast<std::int64_t>(old_floor + leaps_.from(old_floor));
   std::vector<TableWrite> writes{{std::string(kEpochFloorKey), encode_number_row(floor), {}}};
   if (view_.level() != 0) writes.push_back({std::string(kLevelKey), std::nullopt, {}});
   if (found_.in_cluster())

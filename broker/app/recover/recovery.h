@@ -17,6 +17,7 @@
 
 #include "broker/app/directory/data_directory.h"
 #include "broker/app/recover/holdings.h"
+#include "broker/app/recover/leaps.h"
 #include "broker/app/settings/settings.h"
 #include "broker/shard/shard.h"
 
@@ -68,7 +69,7 @@ class Recovery final : private ApplyObserver {
   Result<void> submit(RaftGroupId group, Command command);
   Result<void> write_rows(std::vector<TableWrite> writes);
   Result<void> mark();
-  Result<void> lead_alone(std::uint64_t more_terms);
+  Result<void> lead_alone(const Shard::MoreTerms& more_terms);
   Result<void> drain();
   Result<void> mend_rows();
   Result<void> append(RaftGroupId group, const PartitionId& partition, const SharedBytes& batch);
@@ -98,7 +99,8 @@ class Recovery final : private ApplyObserver {
   const RecoverySources sources_;
   ReplicaChoice choice_;
   NodeIdentity single_;
-  std::uint64_t more_terms_ = 0;
+  Leaps leaps_;
+  SteadyTime read_at_{0};
   ClusterView view_;
   std::vector<std::string> mended_;
   std::size_t unanswered_ = 0;

@@ -65,9 +65,10 @@ Result<void> Recovery::prepare_copies(const StoppedNode& from, ShardId shard, st
   options.groups = groups;
   options.finds_groups = false;
   add_shard(std::move(options), make_producer_budget(settings_.max_producers));
-  done = shards_.front()->replay(true).and_then([this](WallTime) { return lead_alone(1); }).and_then([this] {
-    return drain();
-  });
+  done = shards_.front()
+             ->replay(true)
+             .and_then([this](WallTime) { return lead_alone([](const Replica&) { return 1U; }); })
+             .and_then([this] { return drain(); });
   if (!done) return done;
   std::vector<std::string> paths;
   for (const auto& copy : shards_.front()->replicas()) {
@@ -84,12 +85,16 @@ Result<void> Recovery::prepare_copies(const StoppedNode& from, ShardId shard, st
       [&] { return remove_file_tree(seams_.disk, fmt::format("{}/shard-{}", there.data_dir, shard.value)); });
 }
 
-/// The term of a lost group is not known. Earlier recoveries have raised it as they did all others.
+/// The term of a lost group is not known. Earlier recoveries have raised its epochs as they did all others.
 Result<void> Recovery::prepare_empty(RaftGroupId group) {
   Checkpoint first;
   first.group = group;
   first.cluster_id = single_.cluster_id;
-  first.snapshot = {LogIndex(1), choice_.highest_term, {{single_.node, "node-1", ServerRole::voter}}, LogIndex(1)};
+  const std::uint64_t highest = choice_.highest_term.value, base = choice_.epoch_bases[group];
+  first.snapshot = {LogIndex(1),
+                    Term(highest > base ? highest - base : 1),
+                    {{single_.node, "node-1", ServerRole::voter}},
+                    LogIndex(1)};
   return seams_.disk.make_dirs(group_in(gathering_in(settings_), group)).and_then([&] {
     return write_gathered(std::move(first));
   });

@@ -12,7 +12,7 @@
 
 namespace sluice::broker {
 
-/// A recovery raises the epochs by the age of the data in seconds, plus these of a day.
+/// A recovery raises the epochs at least by this, unless it follows another one within a day.
 inline constexpr std::int32_t kLeastEpochLeap = 86'400;
 
 struct EpochStart {

@@ -336,10 +336,13 @@ void QueueGroups::Group::cut_off_lost(std::vector<GroupPosition>& known) {
   std::uint32_t handle = 0;
   for (GroupPosition& one : known) {
     const Partition* const partition = find(one, handle);
-    if (partition == nullptr || one.read_in.value < 0 || one.read_in > partition->about.recovered.epoch) continue;
-    one.offset = std::min(one.offset, partition->about.recovered.offset);
-    for (OffsetRange& range : one.unclaimed) range.to = std::min(range.to, one.offset);
-    std::erase_if(one.unclaimed, [](const OffsetRange& range) { return range.to <= range.from; });
+    if (partition == nullptr || one.read_in.value < 0) continue;
+    for (const RecoveredEnd& end : partition->about.recovered) {
+      if (one.read_in > end.epoch) continue;
+      one.offset = std::min(one.offset, end.offset);
+      for (OffsetRange& range : one.unclaimed) range.to = std::min(range.to, one.offset);
+      std::erase_if(one.unclaimed, [](const OffsetRange& range) { return range.to <= range.from; });
+    }
   }
 }
 

@@ -29,7 +29,7 @@ struct LocateResult {
   Offset offset{-1};
   Offset high_watermark{-1};
   LeaderEpoch leader_epoch{-1};
-  RecoveredEnd recovered;
+  std::vector<RecoveredEnd> recovered;
 };
 
 class ActiveSubscription final : public std::enable_shared_from_this<ActiveSubscription> {

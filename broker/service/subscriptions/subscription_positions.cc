@@ -9,11 +9,27 @@
 #include "broker/service/ask_leaders.h"
 #include "broker/service/records/offset_service.h"
 #include "broker/service/subscriptions/subscription.h"
+#include "protocol/platform/recovered_epochs.h"
 
 namespace sluice::broker {
 namespace {
 
 constexpr Millis kLocateLimit{10'000};
+
+/// A recovery leaves a wide gap in the epochs, unless it follows another one closely. So the last epochs count, too.
+std::vector<RecoveredEnd> recovered_ends(const PartitionState& state, LeaderEpoch current) {
+  constexpr std::size_t kMostEnds = 16;
+  std::vector<RecoveredEnd> ends;
+  const auto add = [&](LeaderEpoch epoch) {
+    const auto ended = state.epoch_end(epoch, current);
+    if (ended) ends.push_back({epoch, ended->end_offset});
+    return ended ? ended->epoch : LeaderEpoch(0);
+  };
+  add(LeaderEpoch(current.value - kLeastEpochLeap / 2));
+  for (LeaderEpoch epoch = current; epoch.value > kLeastRecoveredEpoch && ends.size() < kMostEnds;)
+    epoch = add(LeaderEpoch(epoch.value - 1));
+  return ends;
+}
 
 void locate_local(ServiceContext& owner, const PartitionRoute& to, const LocatePart& part,
                   UniqueFunction<void(LocateResult)> done) {
@@ -26,9 +42,7 @@ void locate_local(ServiceContext& owner, const PartitionRoute& to, const LocateP
   const PartitionState& state = local->partition->state;
   result.high_watermark = result.offset = state.end_for(part.isolation);
   result.leader_epoch = local->epoch;
-  const LeaderEpoch before_leap(local->epoch.value - kLeastEpochLeap / 2);
-  if (const auto ended = state.epoch_end(before_leap, local->epoch))
-    result.recovered = {before_leap, ended->end_offset};
+  result.recovered = recovered_ends(state, local->epoch);
   switch (part.position.at) {
     case StartAt::end: break;
     case StartAt::start: result.offset = state.start_offset(); break;

@@ -164,6 +164,22 @@ class OldCopy(NodesTest):
         self.assertEqual(clients.produce(node.start(), "t", ["new"]), [(0, 0)])
         self.assertGreater(epoch(node), lost)
 
+    def test_epochs_and_revisions_rise_above_those_of_forgotten_recoveries(self):
+        node = self.machine()
+        self.topic("t", "--partitions", "1")
+        self.ok("config", "set", "last=kept")
+        node.terminate()
+        copy, epochs, revisions = copy_data(node), [], []
+        for nth in range(3):
+            if nth == 2:
+                return_to(node, copy)
+            self.assertEqual(recover(node, "--yes")[0], 0)
+            clients.produce(node.start(), "t", ["x"])
+            self.ok("config", "set", f"last={nth}")
+            revisions.append(json.loads(probe(node.http_address, "/v1/kv/config/application/last")[1])[0]["ModifyIndex"])
+            epochs.append(epoch(node))
+        self.assertEqual((epochs, revisions), (sorted(set(epochs)), sorted(set(revisions))))
+
     def test_running_clients_go_on_and_skip_no_new_record(self):
         node = self.machine()
         self.topic("t", "--partitions", "1")
