@@ -56,6 +56,8 @@ Result<void> ask_to_recover() {
 void print_next_steps(const Settings& settings, const NodeIdentity& found) {
   fmt::print(
       "The directory is recovered.\n"
+      "New records get the offsets of lost ones. So the ids of jobs and of server-sent events can come again,\n"
+      "as can the revisions of key-value topics. Workers should recognise repeats by a job's unique id.\n"
       "Consumers that know no leader epochs would skip new records, as librdkafka before 2.1 does.\n"
       "Restart those, and then start the broker.\n");
   if (!found.in_cluster()) return;

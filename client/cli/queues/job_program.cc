@@ -23,6 +23,7 @@ namespace {
 /// A program that is stopped, and the processes that one leaves behind, get SIGKILL so long after their SIGTERM.
 constexpr std::chrono::seconds kLeftoverPatience{2};
 constexpr char kJobVariable[] = "SLUICE_JOB=", kAttemptVariable[] = "SLUICE_ATTEMPT=";
+constexpr char kUniqueIdVariable[] = "SLUICE_UNIQUE_ID=";
 
 /// Returns 0, or errno.
 int write_job_input(int fd, const Record& record, bool as_json) {
@@ -62,7 +63,8 @@ std::optional<int> follow_job_program(int status_pipe, int errors, const agent::
 JobProgram::JobProgram(std::vector<std::string> command, bool takes_json)
     : command_(std::move(command)), takes_json_(takes_json) {
   for (char** one = environ; *one != nullptr; ++one)
-    if (const std::string_view text = *one; !text.starts_with(kJobVariable) && !text.starts_with(kAttemptVariable))
+    if (const std::string_view text = *one;
+        !text.starts_with(kJobVariable) && !text.starts_with(kAttemptVariable) && !text.starts_with(kUniqueIdVariable))
       environment_.emplace_back(text);
   open_files_ = agent::raise_open_files();
 }
@@ -81,6 +83,7 @@ Result<JobProgram::Ending> JobProgram::run(const Job& job, agent::ProgramLease& 
   lseek(input.fd(), 0, SEEK_SET);
   std::vector<std::string> environment = environment_;
   environment.push_back(kJobVariable + job.id());
+  environment.push_back(kUniqueIdVariable + job.unique_id());
   environment.push_back(kAttemptVariable + std::to_string(job.attempt()));
   telemetry::hand_on(
       {job.record().traceparent().value_or(""), job.record().header(telemetry::kTracestate).value_or("")}, environment);

@@ -206,7 +206,8 @@ Command work_verb(Session& session) {
   verb.name = "work";
   verb.summary = "run a program for each job of a queue";
   verb.details = {
-      "The program gets the record's value as its input, and the variables SLUICE_JOB and SLUICE_ATTEMPT. Exit status "
+      "The program gets the record's value as its input, and the variables SLUICE_JOB, SLUICE_UNIQUE_ID and "
+      "SLUICE_ATTEMPT. Exit status "
       "0 "
       "means done, and 65 means dead. After any other end the job is retried later. The queue keeps the end of "
       "standard "

@@ -7,6 +7,7 @@
 
 #include "protocol/base/record_batch.h"
 #include "protocol/native/values.h"
+#include "protocol/platform/recovered_epochs.h"
 
 namespace sluice {
 namespace {
@@ -23,6 +24,7 @@ struct JobBytes {
 /// Gives the jobs their records. Both ascend.
 void find_job_records(JobBytes& bytes, const std::vector<HeldJobPtr>& jobs) {
   auto next = jobs.begin();
+  LeaderEpoch epoch;
   const auto take = [&](const RecordView& found) {
     while (next != jobs.end() && (*next)->record.offset < found.offset.value) ++next;
     if (next == jobs.end() || (*next)->record.offset != found.offset.value) return true;
@@ -32,12 +34,14 @@ void find_job_records(JobBytes& bytes, const std::vector<HeldJobPtr>& jobs) {
     if (found.value) record.value = as_text(*found.value);
     record.encoded_headers = as_text(found.headers);
     record.header_count = found.header_count;
+    (*next)->epoch = epoch;
     (*next)->has_record = true;
     return true;
   };
   for (ByteSpan rest = bytes.batches; !rest.empty();) {
     const auto header = parse_batch_header(rest);
     if (!header || header->size_bytes > rest.size()) return;
+    epoch = header->leader_epoch;
     const ByteSpan batch = rest.first(header->size_bytes);
     if (batch_crc_holds(batch) && !for_each_record(batch, bytes.unpacked.emplace_back(), kMostJobBatchBytes, take))
       return;
@@ -48,6 +52,10 @@ void find_job_records(JobBytes& bytes, const std::vector<HeldJobPtr>& jobs) {
 }  // namespace
 
 std::string HeldJob::id() const { return fmt::format("{}/{}/{}", record.topic, record.partition, record.offset); }
+
+std::string HeldJob::unique_id() const {
+  return epoch.value < kLeastRecoveredEpoch ? id() : fmt::format("{}@{}", id(), epoch.value);
+}
 
 Nanos HeldJob::time_left(SteadyTime now) {
   const SteadyTime end = lost_at;

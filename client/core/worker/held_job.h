@@ -29,6 +29,7 @@ struct JobVerdict {
 
 struct HeldJob {
   std::string id() const;
+  std::string unique_id() const;
   /// The time until the job is lost, or 0. Any thread may call this.
   Nanos time_left(SteadyTime now);
   /// Moves `lost_at` ahead, unless the job is lost.
@@ -40,6 +41,7 @@ struct HeldJob {
   PartitionId partition;
   std::uint64_t term = 0, serial = 0;
   std::uint32_t attempt = 0;
+  LeaderEpoch epoch;  ///< of the record's batch
   Nanos lease{0};
   bool by_key = false;
   bool has_record = false;  ///< false: its batch is damaged

@@ -43,6 +43,7 @@ const Record& Job::record() const {
   return impl_ ? impl_->held->record : kNone;
 }
 std::string Job::id() const { return impl_ ? impl_->held->id() : std::string(); }
+std::string Job::unique_id() const { return impl_ ? impl_->held->unique_id() : std::string(); }
 std::uint32_t Job::attempt() const { return impl_ ? impl_->held->attempt : 0; }
 bool Job::lost() const { return time_left() == Millis(0); }
 

@@ -26,8 +26,7 @@ void Post::send(Outlet& outlet, const web::Url& url, const Cleared& cleared, Eve
   events_ = std::move(events);
   const std::string_view body = record().value.value_or("");
   web::Fields fields = content_fields(record().headers(), body);
-  add_signature(fields, webhook_id(cleared.topic_id, record().partition, record().offset), context_->clock.wall(), body,
-                cleared.secrets);
+  add_signature(fields, webhook_id(cleared.topic_id, job_.unique_id()), context_->clock.wall(), body, cleared.secrets);
   fetch_ = outlet.post(url, std::move(fields), body,
                        [this](const base::Result<web::Fetched>& answer) { on_answer(answer); });
 }

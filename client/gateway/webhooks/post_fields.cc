@@ -12,10 +12,10 @@
 
 namespace sluice::gateway {
 
-std::string webhook_id(std::string_view topic_id, std::int32_t partition, std::int64_t offset) {
+std::string webhook_id(std::string_view topic_id, std::string_view unique_job_id) {
+  const std::string_view place = unique_job_id.substr(unique_job_id.find('/') + 1);
   std::string id = "msg_";
-  for (const char byte :
-       sasl::digest(sasl::Hash::sha256, fmt::format("{}/{}/{}", topic_id, partition, offset)).substr(0, 16))
+  for (const char byte : sasl::digest(sasl::Hash::sha256, fmt::format("{}/{}", topic_id, place)).substr(0, 16))
     id += fmt::format("{:02x}", static_cast<unsigned char>(byte));
   return id;
 }

@@ -14,7 +14,7 @@
 namespace sluice::gateway {
 
 /// It is the same at each gateway and in each attempt. Receivers store it, so its form must never change.
-std::string webhook_id(std::string_view topic_id, std::int32_t partition, std::int64_t offset);
+std::string webhook_id(std::string_view topic_id, std::string_view unique_job_id);
 /// The fields that describe the body.
 web::Fields content_fields(std::span<const Header> headers, std::string_view body);
 void add_signature(web::Fields& fields, std::string_view id, WallTime now, std::string_view body,

@@ -46,6 +46,9 @@ class Job {
   const sluice::Record& record() const;
   /// `TOPIC/PARTITION/OFFSET`. It is the same in each attempt.
   std::string id() const;
+  /// The id by which to recognise a repeat. `sluiced recover` gives new records the offsets of lost ones, so this is
+  /// `TOPIC/PARTITION/OFFSET@EPOCH` for records from after a recovery. For all others it equals id().
+  std::string unique_id() const;
   /// The number of this attempt, from 1.
   std::uint32_t attempt() const;
   /// Whether another worker may get the job, so that this one should stop. With `per_key` it reads the clock, and is

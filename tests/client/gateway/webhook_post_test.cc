@@ -13,7 +13,13 @@ std::string posted_lines(const HeaderList& headers, std::string_view body = {}) 
   return std::string(content_fields(headers, body).lines());
 }
 
-TEST(WebhookFields, TheIdKeepsItsForm) { EXPECT_EQ(webhook_id("abc", 2, 17), "msg_224c6be6b42824b8d40b7f62c73576ed"); }
+TEST(WebhookFields, TheIdKeepsItsForm) {
+  EXPECT_EQ(webhook_id("abc", "t/2/17"), "msg_224c6be6b42824b8d40b7f62c73576ed");
+}
+
+TEST(WebhookFields, ARecordFromAfterARecoveryHasAnotherId) {
+  EXPECT_NE(webhook_id("abc", "t/2/17@800000000"), webhook_id("abc", "t/2/17"));
+}
 
 TEST(WebhookFields, EachSecretSigns) {
   web::Fields fields;

@@ -180,6 +180,23 @@ class OldCopy(NodesTest):
             epochs.append(epoch(node))
         self.assertEqual((epochs, revisions), (sorted(set(epochs)), sorted(set(revisions))))
 
+    def test_a_new_job_has_another_unique_id_than_a_lost_one(self):
+        def ids():
+            self.ok("produce", "t", "job")
+            return sorted(self.ok("work", "t", "--queue", "jobs", "--until-empty", "--", "sh", "-c", "echo $SLUICE_JOB $SLUICE_UNIQUE_ID").lines())
+        node = self.machine()
+        self.topic("t", "--partitions", "1")
+        self.ok("produce", "t", "kept")
+        node.terminate()
+        copy = copy_data(node)
+        node.start()
+        self.assertEqual(ids(), ["t/0/0 t/0/0", "t/0/1 t/0/1"])
+        node.kill()
+        return_to(node, copy)
+        self.assertIn("can come again", recover(node, "--yes")[1])
+        node.start()
+        self.assertEqual(ids(), ["t/0/0 t/0/0", f"t/0/1 t/0/1@{epoch(node)}"])
+
     def test_running_clients_go_on_and_skip_no_new_record(self):
         node = self.machine()
         self.topic("t", "--partitions", "1")
