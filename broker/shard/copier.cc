@@ -378,6 +378,8 @@ void Copier::name_deleted_partitions() {
   for (const CheckpointedPartition& partition : checkpoint_.partitions) copied.insert(partition.id);
   for (const auto& [id, partition] : replica_.partitions())
     if (!partition->table_feed && !context_.observer.is_listed(id)) deleted_.insert(id);
+  for (const PartitionId& id : replica_.strays())
+    if (!context_.observer.is_listed(id)) deleted_.insert(id);
   for (const PartitionId& id : replica_.deleting()) deleted_.insert(id);
   deleted_.insert(checkpoint_.deleting.begin(), checkpoint_.deleting.end());
   checkpoint_.deleting.clear();

@@ -99,6 +99,18 @@ TEST_F(CopierSources, AnotherReplicaTakesThePlaceOfADamagedOne) {
   EXPECT_TRUE(has_copied());
 }
 
+TEST_F(CopierSources, ACopyRemovesADeletedPartitionThatAnEarlierCopyHasLeft) {
+  const std::string left = ShardMachine::partition(5).text();
+  follower.store.put_file("data/group-1/" + left + "/00000000000000000000.log", as_bytes(left));
+  follower.store.put_file("data/group-1/unknown/file", as_bytes(left));
+  offer(ShardMachine::kGroup);
+  EXPECT_TRUE(has_copied());
+  ASSERT_TRUE(follower.crash());  // the checkpoint names an only voter, which needs a start
+  follower.run();
+  EXPECT_TRUE(follower.files(left).empty());
+  EXPECT_EQ(follower.files("unknown").size(), 1U);
+}
+
 struct EmptyReplica : CopierSources {
   void invite(LogIndex absent_at) {
     bool removed = false;
