@@ -80,7 +80,8 @@ class MovePace {
     if (std::string fault = fault_of(group, &to); !fault.empty()) return fault;
     if (to.shunned && !repairs) return fmt::format("A move to node {} was stuck lately.", to.id.value);
 
-    const bool may_overtake = repairs && (!group.has_voter(*move.from) || group.has_voter(to) || is_stuck(group));
+    const bool may_overtake =
+        repairs && (move.from->down || !group.has_voter(*move.from) || group.has_voter(to) || is_stuck(group));
     if (planned_.contains(group.id) || plan_.rows.contains(group.id) || (group.facts->is_moving() && !may_overtake))
       return fmt::format("Group {} moves one replica at a time.", group.id.value);
     if (group.has_voter(to)) return {};

@@ -33,6 +33,20 @@ TEST_F(ClusterRepairs, ADeadNodeIsReplacedDespiteAPauseAndFillsAgain) {
   EXPECT_EQ(bytes(2), bytes(5));
 }
 
+TEST_F(ClusterRepairs, ADeadVoterWaitsForNoOtherMoveOfItsGroup) {
+  grow("abcabc");
+  const auto& group = facts.groups[1];
+  const auto other_of_zone = [](NodeId id) { return NodeId((id.value + 2) % 6 + 1); };
+  const NodeId moving = group.row->members[0], dead = group.row->members[1];
+  facts.paused = true;
+  hanging.insert(other_of_zone(moving));
+  std::ranges::replace(facts.groups[1].row->members, moving, other_of_zone(moving));
+  std::ranges::sort(facts.groups[1].row->members);
+  kill(dead.value);
+  run(60);
+  EXPECT_FALSE(group.row->names(dead)) << said();
+}
+
 TEST_F(ClusterRepairs, OnlyARemovalReplacesADrainedNodeOrALostZone) {
   grow("abcabc");
   moves = 0;
