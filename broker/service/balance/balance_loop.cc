@@ -97,9 +97,10 @@ const TableRow* BalanceLoop::state_row() const {
 }
 
 ClusterFacts BalanceLoop::facts() {
-  ClusterFacts known = watch_.facts(context_.clock.steady());
+  const TableRow* const state = state_row();
+  ClusterFacts known =
+      watch_.facts(context_.clock.steady(), state != nullptr ? decode_balance_state(state->value) : BalanceState());
   known.now = context_.cluster_time();
-  if (const TableRow* const row = state_row()) known.state = decode_balance_state(row->value);
   return known;
 }
 

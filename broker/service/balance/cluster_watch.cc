@@ -67,7 +67,7 @@ bool ClusterWatch::sees_silence(SteadyTime now) const {
   });
 }
 
-ClusterFacts ClusterWatch::facts(SteadyTime now) {
+ClusterFacts ClusterWatch::facts(SteadyTime now, BalanceState state) {
   ClusterFacts facts;
   facts.options = options_;
   facts.paused = view_.is_balance_paused();
@@ -87,6 +87,7 @@ ClusterFacts ClusterWatch::facts(SteadyTime now) {
       return view_.is_down(voter) || view_.faults(voter).damaged.contains(of);
     });
   }
+  facts.state = std::move(state);
   add_usage(facts);
   if (moves_.empty() && now - copied_at_ > kGapBetweenMoves)
     std::tie(copies_since_, copied_bytes_) = std::pair(now, 0U);
@@ -116,7 +117,9 @@ ClusterFacts::Node ClusterWatch::node_facts(const NodeInfo& row, SteadyTime now)
 }
 
 void ClusterWatch::add_usage(ClusterFacts& facts) {
-  if (std::exchange(topics_revision_, view_.topics_revision()) != view_.topics_revision()) {
+  // A reshaping keeps the topics of its beginning. Otherwise each topic that comes or goes would undo some of its moves.
+  const bool keeps_topics = facts.state.reshaping && !has_topics_.empty();
+  if (!keeps_topics && std::exchange(topics_revision_, view_.topics_revision()) != view_.topics_revision()) {
     has_topics_.assign(kMostGroups, false);
     for (const auto& [name, topic] : view_.topics())
       for (const PartitionPlacement& partition : topic.partitions)

@@ -29,8 +29,8 @@ class ClusterWatch {
   /// Keeps balancing away from the target of a stuck move for a while.
   void shun(NodeId node, SteadyTime now);
 
-  /// The caller adds the state and the wall time.
-  ClusterFacts facts(SteadyTime now);
+  /// The caller adds the wall time.
+  ClusterFacts facts(SteadyTime now, BalanceState state = {});
   /// Adds the figures of the nodes, the time to go, and the prospects of nodes that are down.
   void complete(BalanceReport& report, SteadyTime now) const;
   bool sees_moves() const { return !moves_.empty(); }

@@ -106,8 +106,7 @@ TEST_F(ScaleScenario, TheGroupSplitsIfAnEmptyReplicaCopiesAnOlderCheckpoint) {
 
 TEST_F(ScaleScenario, EachOfTwelveNodesLeadsAPartOfANewTopic) {
   found(1);
-  users_->wind_down();  // topics that come and go would keep the balancer busy
-  while (machines_.size() < 12) join(1);
+  while (machines_.size() < 12) join(1);  // topics come and go meanwhile
   settle();
   insist("creating a topic", [](ShardServices& api, const Done& done) {
     api.topics().create_topics(
@@ -116,12 +115,14 @@ TEST_F(ScaleScenario, EachOfTwelveNodesLeadsAPartOfANewTopic) {
           done(error && error->code != Errc::topic_exists ? Result<void>(fail(*error)) : Result<void>());
         });
   });
-  ASSERT_EQ(outcome(), "");
+  run_for(100ms);
+  ASSERT_EQ(violation_, "");
   EXPECT_EQ(rows().size(), 17U);
   std::set<const Machine*> leaders;
   for (const PartitionPlacement& partition : any_api()->cluster().find("wide")->partitions)
     leaders.insert(leader_of(partition.group));
   EXPECT_EQ(leaders.size(), 12U);
+  EXPECT_EQ(outcome(), "");  // its reads are a load, for which leaders may move
 }
 
 TEST_F(ScaleScenario, ARollingRestartMovesNoData) {
