@@ -14,6 +14,7 @@ from collections.abc import Callable
 from typing import Any
 
 import bench_against
+import bench_full_disks
 import bench_load as load
 import bench_servers as servers
 import cluster_site
@@ -174,5 +175,6 @@ def run(options: argparse.Namespace) -> Table:
         "A probe sends each node a record for every group every 5 ms. Three nodes with two shards share the cores and one disk.",
         "The faulty disks are a preloaded `fdatasync()`. The load is one more producer, with 1 KiB for every group every 5 ms.",
         f"On noisy machines, each node gets SIGSTOP for {STALL_S} s in every {STALL_EVERY_S} s.",
+        "The full disks are three file systems of 300 MiB. That time runs from the start of `sluice topic delete`.",
         f"One consumer reads {LOG_MIB} MiB from a single node. Its peer is release 0.2.0, which checks no CRC.",
-    ], cluster_site.as_router(lambda: measure(options.rounds)) + cluster_site.as_router(election_figures) + read_figures(options))
+    ], cluster_site.as_router(lambda: measure(options.rounds)) + cluster_site.as_router(election_figures) + [bench_full_disks.figure(options.rounds)] + read_figures(options))
