@@ -9,9 +9,10 @@ from broker import wait_until
 from cli import CliTest
 from confluent_kafka import KafkaException, TopicPartition
 from console_api import ApiTest, ConsoleSetUp
+from kafka_shapes import KafkaClient
 from native_client import NativeClient, NativeError
 from nodes import NodesTest, probe
-from transactions import COMMIT, Writer
+from transactions import COMMIT, INIT, Writer
 
 SETTINGS = {"http.listen": "127.0.0.1:0", "metrics.listen": "127.0.0.1:0", "groups.initial_delay_ms": "0"}
 
@@ -205,6 +206,17 @@ class OneNode(Operator, CliTest):
         self.assertIn('sluice_group_missed_records{group="g"} 50', self.metrics())
         self.ok("group", "reset", "g", "--topic", "t:0", "--to", "start")
         self.assertEqual((self.page()["lag"], self.problems()), (0, []))
+
+    def test_the_status_names_the_limit_that_refuses_transactional_ids(self):
+        self.node.settings["transactions.max_ids"] = "50"
+        self.node.restart()
+        for name in "Aa", *map(str, range(49)):
+            Writer(self.node, name)
+        client = KafkaClient(self.node)
+        self.addCleanup(client.close)
+        self.assertEqual(client.ask(INIT, "BB", 1000, -1, -1)["error"], 14, "it has the same coordinator as Aa")
+        told = {one["code"]: one for one in self.run_cli("status", "--output", "json").json()["problems"]}
+        self.assertIn("transactions.max_ids", told["limit_reached"]["advice"])
 
     def test_a_muted_group_stays_so_until_it_is_deleted(self):
         self.refused("group", "mute", "g", says=["not found"])

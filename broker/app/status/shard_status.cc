@@ -59,6 +59,8 @@ NodeFacts ShardUnit::facts_behind(const NodeSnapshot& node, const NodeStatus& st
                             .damaged_segments = one.shard.damage.damaged_segments,
                             .lost_segments = one.shard.damage.lost_segments});
     facts.connections.used += one.connections + one.native_connections;
+    if (const ReachedLimit& limit = one.services.reached_limit; !limit.refused.empty())
+      facts.refusals.push_back({limit.refused, limit.advice, clock_.steady() - limit.at});
   }
   facts.connections.limit = status.max_connections;
   facts.cluster = node.cluster;
