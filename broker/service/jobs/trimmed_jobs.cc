@@ -63,6 +63,7 @@ SpoolRun part_of_run(const SpoolRun& run, const OffsetRange& places) {
   part.last = places.to.plus(-1);
   part.jobs = static_cast<std::uint32_t>(size_of(places));
   part.bytes = run.bytes / run.jobs * part.jobs;
+  if (run.kind == RunKind::blocked) part.next_due_ms += places.from.value - run.next().value;  // numbers in a line
   return part;
 }
 
