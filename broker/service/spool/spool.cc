@@ -6,7 +6,6 @@
 #include "broker/service/spool/spool_mover.h"
 #include "broker/service/spool/spool_opener.h"
 #include "broker/service/spool/spool_sweeper.h"
-#include "broker/shard/shard.h"
 
 namespace sluice::broker {
 namespace {
@@ -106,7 +105,7 @@ void Spool::read(std::vector<Offset> places, UniqueFunction<void(Result<std::vec
 }
 
 void Spool::add_figures(pb::LedQueue& into) const {
-  into.set_disk_full(context_.shard->disk_full());
+  into.set_disk_full(host_.replica()->lacks_room());
   if (const auto& id = host_.board().state().spool)
     if (const Partition* const spool = host_.replica()->find(*id)) into.set_spool_bytes(spool->size_bytes());
   if (!parts_) return;

@@ -5,7 +5,6 @@
 #include "broker/core/cluster/spread.h"
 #include "broker/group/queue_machine.h"
 #include "broker/service/spool/spool_mover.h"
-#include "broker/shard/shard.h"
 
 namespace sluice::broker {
 namespace {
@@ -56,7 +55,7 @@ MovePlan SpoolMover::next_plan() {
   if (MovePlan lines = plan_lines(); lines.jobs.size() > plan.jobs.size() && free_below_ == Offset(0))
     plan = std::move(lines);
   if (MovePlan rescue = plan_rescue(); !rescue.empty()) plan = std::move(rescue);
-  if (site_.context.shard->disk_full()) {
+  if (site_.replica().lacks_room()) {
     obstacles_.disk_full = !plan.empty();
     staying_jobs_ = resting_jobs(site_.board().index());
     if (!due_jobs_wait_ || !has_level_ || spare_small_runs() == 0) return {};
