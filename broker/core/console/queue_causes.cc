@@ -72,7 +72,7 @@ struct QueueCauseList {
       add({"disk_full", true,
            fmt::format("The disk with {} is full. New jobs are refused, and waiting and dead jobs stay in memory. {}",
                        jobs.disk_full,
-                       has_stopped_reading() ? "They fill a limit, so ready and due jobs wait too." : "Workers go on."),
+                       has_stopped_reading() ? "They fill a limit, so further jobs wait too." : "Workers go on."),
            "Make room on the disk; `sluice status` says how. The queue then goes on by itself."});
     if (!jobs.recreated.empty())
       add({"topic_recreated",

@@ -95,7 +95,7 @@ TEST_F(QueueCauses, WorkersDoNotGoOnWithAFullDiskAndAFullLimit) {
   led().set_disk_full(true);
   EXPECT_TRUE(text().ends_with("Workers go on.")) << text();
   led().set_at_open_limit(true);
-  EXPECT_TRUE(text().ends_with("ready and due jobs wait too.")) << text();
+  EXPECT_TRUE(text().ends_with("further jobs wait too.")) << text();
 }
 
 TEST_F(QueueCauses, APoisonJobIsNamedWhileItWaitsAndWhenItIsDead) {
