@@ -211,7 +211,7 @@ class Replica final : private GroupLog::Events {
   /// there is some, and a retry of an idempotent producer then finds them. `journal`: it has no space either.
   void answer_unwritten(const Error& why, bool journal);
   /// Unlinks the files of deleted partitions, although the disk has no room for the checkpoint that should come first.
-  void remove_deleted_now() { deleted_logs_.remove(deleting()); }
+  void remove_deleted_now();
   /// Fails everything that waits; nothing is submitted any more.
   void stop_requests(const Error& why);
 

@@ -30,7 +30,12 @@ void Shard::check_space(std::size_t unspilled_bytes) {
   context_.reserve_spent = space_.spent();
   if (journal_->waits_for_space() && !journal_disk_ && now >= next_release_) {
     next_release_ = now + kReleaseEvery;
-    if (space_.release(storage::kDiskBlock, SpaceGuard::Use::journal)) journal_->retry();
+    // If all groups go on without this node, it keeps enough to free its disk later.
+    const bool is_needed = std::ranges::any_of(replicas_, [](const auto& one) {
+      return one->log().leads() || one->log().voters_room() != VotersRoom::enough;
+    });
+    if (space_.release(storage::kDiskBlock, is_needed ? SpaceGuard::Use::journal : SpaceGuard::Use::following))
+      journal_->retry();
   }
   if (now < try_again_at_) return;
   try_again_at_ = now + SpaceGuard::kRetryAfter;

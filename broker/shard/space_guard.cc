@@ -74,7 +74,10 @@ bool SpaceGuard::has_room_for(std::uint64_t bytes) const {
 }
 
 bool SpaceGuard::release(std::uint64_t bytes, Use use) {
-  const std::uint64_t kept = use == Use::journal ? 0 : limits_.reserve_bytes / (use == Use::upkeep ? 2 : 8);
+  const std::uint64_t kept = use == Use::journal ? 0
+                                                 : limits_.reserve_bytes / (use == Use::upkeep      ? 2
+                                                                            : use == Use::following ? 3
+                                                                                                    : 8);
   if (reserve_->held_bytes() < kept + bytes) return false;
   free_space_misleads_ = has_room_for(limits_.reserve_bytes);
   reserve_->release(bytes);

@@ -56,7 +56,7 @@ class SpaceGuard {
   /// A write was refused for lack of space. The disk counts as full until the next attempt had its time.
   void write_refused(const std::string& why);
   /// The purposes of the reserve. Each may use more of it than the one before, so that a deletion always finds some.
-  enum class Use : std::uint8_t { upkeep, freeing, journal };
+  enum class Use : std::uint8_t { upkeep, following, freeing, journal };
   /// Releases so much of the reserve, for a write that follows at once. If less is left for this use, it releases nothing,
   /// and returns false.
   bool release(std::uint64_t bytes, Use use);

@@ -155,5 +155,19 @@ TEST_F(FullDisks, ANodeJoins) {
   EXPECT_EQ(outcome(), "");
 }
 
+TEST_F(FullDisks, ADeletionFreesDisksThatOtherProgramsHaveFilled) {
+  form({100, 100, 100});
+  for (int nth = 0; nth < 200; ++nth) {
+    produce("clicks");
+    if (nth == 120) machines_[0]->store().set_capacity(machines_[0]->store().used_bytes());
+  }
+  run_for(8s);
+  for (const auto& machine : machines_) machine->store().set_capacity(machine->store().used_bytes());
+  run_for(1s);
+  delete_topic();
+  expect_records_within(10s);
+  EXPECT_EQ(outcome(), "");
+}
+
 }  // namespace
 }  // namespace sluice::broker::sim
