@@ -3,7 +3,7 @@ continue, no acknowledged record is lost, and service resumes.
 """
 import random
 
-from confluent_kafka import KafkaError, Producer
+from confluent_kafka import KafkaError, Producer, TopicPartition
 
 import clients
 from broker import wait_until
@@ -151,6 +151,20 @@ class FullDisk(SmallDiskTest):
         self.serves_again("kept")
         self.read_all("kept")
         self.verify_patient_load(producer, reports, 300)
+
+    def test_another_program_takes_each_free_block(self):
+        for topic in ["kept", "victim"]:
+            clients.create_topic(self.node, topic)
+        self.assertIsNone(self.produce_until_refused("victim", 600))
+        wait_until(lambda: self.fill(leave_bytes=0) or len(self.node.log_lines("is full")) >= 2, "both shards notice")
+        self.fill(leave_bytes=0)
+        member = clients.consumer(self.node, **{"group.id": "billing"})
+        self.addCleanup(member.close)
+        for offset in range(100):
+            member.commit(offsets=[TopicPartition("victim", 0, offset)], asynchronous=False)
+            self.fill(leave_bytes=0)
+        clients.delete_topic(self.node, "victim")
+        self.serves_again("kept")
 
     def test_bounded_topics_are_written_forever(self):
         """With the default size of the journal, which is larger than the disk."""
