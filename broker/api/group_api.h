@@ -25,6 +25,7 @@ struct CommitPart {
   Offset offset;
   LeaderEpoch leader_epoch{-1};
   std::string metadata;
+  std::optional<TopicId> topic_id = {};  ///< the offset means nothing in another topic with the same name
 };
 struct CommitRequest {
   std::string group;

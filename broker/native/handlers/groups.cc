@@ -16,6 +16,7 @@
 #include "protocol/base/topic_pattern.h"
 #include "protocol/base/utf8.h"
 #include "protocol/native/groups.pb.h"
+#include "protocol/native/values.h"
 
 namespace sluice::broker {
 namespace {
@@ -334,6 +335,10 @@ void handle_group_commit(NativeCallPtr call) {
     const auto offset = native::to_offset(part.offset());
     if (!offset) return call->fail(offset.error());
     commit.parts.push_back({part.topic(), PartitionIndex(part.partition()), *offset, LeaderEpoch(-1), {}});
+    if (part.topic_id().empty()) continue;
+    const auto id = native::to_topic_id(part.topic_id());
+    if (!id) return call->fail(id.error());
+    commit.parts.back().topic_id = *id;
   }
   const std::string group = commit.group;
   with_coordinator(std::move(call), group, [commit = std::move(commit)](NativeCallPtr on) mutable {

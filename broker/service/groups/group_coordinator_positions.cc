@@ -124,6 +124,8 @@ Result<std::optional<CoordinatorRow>> GroupCoordinator::row_of(const CommitReque
                                                       part.metadata.size(), options.most_metadata));
   const auto topic = topic_with(part.topic, part.partition);
   if (!topic) return fail(topic.error());
+  if (part.topic_id && *part.topic_id != *topic)
+    return fail(Errc::unknown_topic, fmt::format("the topic '{}' was deleted and created again", part.topic));
   const std::int64_t now = wall_ms();
   CommittedOffset next{part.offset, part.leader_epoch, part.metadata, now, -1, now, topic_mark(*topic)};
   if (request.retention > Millis(0)) next.expires_ms = now + std::min(request.retention.count(), INT64_MAX - now);

@@ -161,12 +161,12 @@ void ConsumerGroupMember::beaten(Result<Frame> answer) {
 // ---- Assignments ----
 
 void ConsumerGroupMember::assigned(const pb::GroupBeaten& told) {
-  std::set<std::pair<std::string, std::int32_t>> mine;
+  std::set<std::pair<TopicId, std::int32_t>> mine;
   std::vector<PartPtr> known, unknown;
   for (const auto& partition : told.partitions()) {
     const auto id = native::to_topic_id(partition.topic_id());
     if (!id) continue;
-    mine.insert({partition.topic(), partition.partition()});
+    mine.insert({*id, partition.partition()});
     // One that is leaving is given up first, and comes back with a later answer.
     if (inbox_.parts().contains({partition.topic(), partition.partition()})) continue;
     // A second choice of positions could skip records. The node names the partitions again when the first is done.
@@ -182,7 +182,7 @@ void ConsumerGroupMember::assigned(const pb::GroupBeaten& told) {
     (partition.has_position() ? known : unknown).push_back(std::move(part));
   }
   for (const auto& [name, part] : inbox_.parts())
-    if (!mine.contains(name)) begin_leaving(*part);
+    if (!mine.contains({part->id, name.second})) begin_leaving(*part);
   leave_partitions();
   if (!known.empty()) read_too(known);
   if (!unknown.empty()) begin_at(std::move(unknown));
@@ -224,6 +224,7 @@ void ConsumerGroupMember::begin_at(std::vector<PartPtr> parts) {
           auto* into = commit->add_parts();
           into->set_topic(parts[nth]->name.topic);
           into->set_partition(parts[nth]->name.partition);
+          into->set_topic_id(native::topic_id_bytes(parts[nth]->id));
           into->set_offset(at.offset());
         }
         self->core_.cluster.ask({self->options_.group}, {FrameKind::group_commit, commit, true, deadline},

@@ -3,6 +3,7 @@
 
 #include "client/core/subscriber/consumer_group_member.h"
 #include "protocol/native/groups.pb.h"
+#include "protocol/native/values.h"
 
 namespace sluice {
 
@@ -68,6 +69,7 @@ void ConsumerGroupMember::commit_positions() {
     if (transactional_ || position < 0 || position == part->committed) continue;
     auto* into = question->add_parts();
     into->set_topic(part->name.topic);
+    into->set_topic_id(native::topic_id_bytes(part->id));
     into->set_partition(part->name.partition);
     into->set_offset(position);
     sent.emplace_back(part, position);
@@ -94,7 +96,9 @@ void ConsumerGroupMember::committed(Result<Frame> answer, const std::vector<std:
   } else if (parse_header(*answer, told)) {
     for (std::size_t nth = 0; nth < std::min(sent.size(), static_cast<std::size_t>(told.parts_size())); ++nth) {
       const auto& part = told.parts(static_cast<int>(nth));
-      if (!part.has_error())
+      // A deleted partition takes no position, and must not hold up the next assignment.
+      if (!part.has_error() ||
+          (sent[nth].first->is_leaving() && to_public(part.error()).code == ErrorCode::unknown_topic))
         sent[nth].first->committed = sent[nth].second;
       else
         outcome = to_public(part.error());

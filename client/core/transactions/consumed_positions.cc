@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "protocol/native/groups.pb.h"
+#include "protocol/native/values.h"
 
 namespace sluice {
 namespace {
@@ -94,6 +95,7 @@ Result<std::shared_ptr<native::pb::GroupCommit>> ConsumedPositions::commit_of(co
       return range_error(ErrorCode::aborted, part, "has an earlier batch that is neither committed nor released");
     auto& into = *commit->add_parts();
     into.set_topic(part.name.topic);
+    into.set_topic_id(native::topic_id_bytes(part.id));
     into.set_partition(part.name.partition);
     into.set_offset(range.to);
   }

@@ -121,5 +121,28 @@ TEST_F(ClientOutages, AProgramThatWasRemovedInItsAbsenceStaysRemoved) {
   EXPECT_TRUE(outcome_of(program.client.register_service({.name = "prices", .id = "a"})));
 }
 
+TEST_F(ClientOutages, AMemberReadsAllOfATopicThatWasCreatedAgainInItsAbsence) {
+  add_nodes(1);
+  create("t", 2);
+  const Process& process = add_process();
+  const auto got = std::make_shared<std::set<std::string>>();
+  SubscribeOptions options{.topics = {"t"}, .group = "g"};
+  options.commit_every = 1h;
+  options.on_batch = [got](const Batch& batch) {
+    for (const Record& record : batch) got->emplace(*record.value);
+  };
+  ASSERT_TRUE(outcome_of(process.client.subscribe(options)));
+  for (const int partition : {0, 1}) publish("t", partition);
+  ASSERT_TRUE(runs_until([&] { return got->size() == 2; }));
+  scheduler_.pause(process.owner(), scheduler_.now() + 5s);
+  network_.cut_all(process.owner());
+  ASSERT_TRUE(outcome_of(admin().delete_topic("t")));
+  create("t", 1);
+  for (int nth = 0; nth < 2; ++nth) publish("t", 0);
+  run_for(20s);
+  EXPECT_EQ(got->size(), 4U);
+  EXPECT_EQ(outcome_of(admin().describe_group("g"))->partitions.at(0).position, 0) << "that of the old topic was 1";
+}
+
 }  // namespace
 }  // namespace sluice::client::sim
