@@ -56,7 +56,8 @@ struct Producer::Impl final : ClusterObserver, std::enable_shared_from_this<Prod
     ProducerId producer{-1};  ///< with the epoch, under which next_sequence counts
     std::int16_t epoch = -1;
     std::int32_t next_sequence = 0;
-    bool must_renew = false;  ///< it goes on with the next epoch only
+    std::optional<TopicId> counted_in;  ///< the topic in which next_sequence counts
+    bool must_renew = false;            ///< it goes on with the next epoch only
     SteadyTime retry_at{0};
     Nanos pause{0};
     std::string trouble;        ///< why the last attempt failed, empty when it did not
@@ -202,6 +203,7 @@ struct Producer::Impl final : ClusterObserver, std::enable_shared_from_this<Prod
   void complain(const Topic& topic, std::size_t messages, const Error& error);
   void ask_identity();
   void give_back_identity(UniqueFunction<void()> done);
+  void follow_topic_id(Partition& partition, const TopicId& id) const;
   bool ready_to_send(Partition& partition);
   void settle_waiters();
   void wake_at(SteadyTime when);

@@ -128,6 +128,15 @@ void Producer::Impl::give_back_identity(UniqueFunction<void()> done) {
                   [done = std::move(done)](const Result<Frame>&) mutable { done(); });
 }
 
+/// A topic that was created again needs sequences from 0, because a new leader refuses others for a while. A batch that
+/// may be stored there already keeps its sequence.
+void Producer::Impl::follow_topic_id(Partition& partition, const TopicId& id) const {
+  if (partition.counted_in == id || partition.outstanding != 0 ||
+      std::ranges::any_of(partition.in_flight, &OutgoingBatch::ambiguous))
+    return;
+  if (std::exchange(partition.counted_in, id) && !transaction_) partition.must_renew = true;
+}
+
 /// Whether the partition has the identity under which its next batches go.
 bool Producer::Impl::ready_to_send(Partition& partition) {
   if (!idempotent_) return true;
@@ -180,6 +189,7 @@ void Producer::Impl::look_at(Partition& partition, std::map<std::int32_t, Parcel
     partition.disk_is_full = false;
     return wake_at(now + kMostPause);
   }
+  follow_topic_id(partition, layout->id);
   if (!ready_to_send(partition)) return;
   if (partition.outstanding == 0 && !partition.in_flight.empty()) return send_again(partition, parcel);
   if (partition.outstanding != partition.in_flight.size())

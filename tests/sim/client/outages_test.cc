@@ -144,5 +144,18 @@ TEST_F(ClientOutages, AMemberReadsAllOfATopicThatWasCreatedAgainInItsAbsence) {
   EXPECT_EQ(outcome_of(admin().describe_group("g"))->partitions.at(0).position, 0) << "that of the old topic was 1";
 }
 
+TEST_F(ClientOutages, ANewLeaderTakesTheMessagesForATopicThatWasCreatedAgain) {
+  settings_.cluster_hand_back_ms = 10'000;
+  grow_to(3);
+  create("t", 1);
+  publish("t", 0);
+  ASSERT_TRUE(outcome_of(admin().delete_topic("t")));
+  create("t", 1);
+  lead_at(NodeId(leader_of(0).value % 3 + 1));
+  const SteadyTime began = scheduler_.now();
+  publish("t", 0);
+  EXPECT_LT(scheduler_.now() - began, 1s);
+}
+
 }  // namespace
 }  // namespace sluice::client::sim
