@@ -121,7 +121,8 @@ NodeStatus ShardUnit::status_of(const NodeSnapshot& node) {
   }
   status.max_connections = settings_.kafka_max_connections;
   status.max_partitions = partition_limit(services_.cluster(), settings_.topics_max_partitions);
-  status.memory_bytes = process_stats(0).resident_bytes;
+  // The real figure would change the sizes of frames in a simulator, so its seeds would not repeat.
+  if (!settings_.tune_shard) status.memory_bytes = process_stats(0).resident_bytes;
   status.memory_budget_bytes =
       settings_.memory_budget_bytes != 0 ? settings_.memory_budget_bytes : default_memory_budget(identity_.shards);
   status.environment = settings_.environment;

@@ -1,0 +1,80 @@
+// A topic of a drawn kind, with its writer and the ledger of all that was written. A header gives each record its place
+// in the ledger. Invariants: no reader gets an aborted record, and the topic has each acknowledged record once, unless
+// its settings or the operator have deleted it. Owner: World. Thread safety: one thread.
+#pragma once
+
+#include <sluice/transactions.h>
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tests/sim/combined/scene.h"
+
+namespace sluice::client::sim::combined {
+
+struct Written {
+  enum class Fate : std::uint8_t { unknown, acknowledged, aborted };
+  std::string key;
+  bool is_tombstone = false;
+  std::int64_t due_ms = -1;
+  Fate fate = Fate::unknown;
+  Published place = {};  ///< a transaction does not learn it
+};
+
+struct Stored {
+  std::int32_t partition = 0;
+  std::int64_t offset = 0, timestamp_ms = 0;
+};
+/// The records that a new reader gets, by their places in the ledger.
+using Contents = std::map<std::size_t, Stored>;
+
+class Topic {
+ public:
+  Topic(Scene& scene, std::string topic_name);
+
+  void step();
+  bool is_writing() const { return calls_ > 0 || open_.has_value(); }
+  /// Checks a record that a reader has got, and returns its place in the ledger.
+  std::size_t number_of(const Record& record) const;
+
+  // These run the world until they are done.
+  void create();
+  void delete_and_create();
+  void trim();
+  void add_partition();
+  void change_settings();
+  /// Reads the whole topic, and compares it with the ledger.
+  Contents read();
+
+  const std::string name;  ///< also that of the user of its readers
+  const bool in_memory;
+  std::vector<Written> ledger;
+  std::size_t first_of_this_life = 0;  ///< earlier records may have gone to a topic that is deleted
+  std::uint32_t deletions = 0;
+  bool was_trimmed = false, was_revoked = false;
+
+ private:
+  std::vector<Setting> draw_policy();
+  void write(const std::function<void(const Message&)>& send);
+  void publish();
+  void step_transactions(bool writes);
+  void end_transaction();
+  /// Asks the leaders, because a description may come from a follower.
+  std::vector<OffsetAnswer> offsets_at(Position position);
+  void check(const Contents& contents);
+
+  Scene& scene_;
+  const bool transactional_, purges_tombstones_ = scene_.one_in(3);
+  std::uint32_t partitions_ = 0;
+  bool has_compacted_ = false, has_expired_ = false;  ///< its settings have allowed that at some time
+  Client client_;
+  Producer producer_;
+  std::optional<TransactionWriter> writer_;
+  std::optional<Transaction> open_;
+  std::size_t first_open_ = 0, calls_ = 0;
+  SteadyTime open_until_{0};
+};
+
+}  // namespace sluice::client::sim::combined
