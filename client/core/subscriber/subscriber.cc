@@ -338,7 +338,7 @@ void Subscriber::Impl::refused(const Error& error, const std::string& denied_top
   }
   if (error.code == ErrorCode::unauthorized && ever_open_ && continue_without(denied_topic, error))
     return reopen(kLeastPause);
-  const bool missing = error.code == ErrorCode::unknown_topic && ever_open_;
+  const bool missing = error.code == ErrorCode::unknown_topic && (ever_open_ || group_);
   if (!error.retriable && !missing) return end(error);
   if (missing) {
     // Topics were deleted while the connection was lost. The subscription continues with the other topics.

@@ -157,5 +157,21 @@ TEST_F(ClientOutages, ANewLeaderTakesTheMessagesForATopicThatWasCreatedAgain) {
   EXPECT_LT(scheduler_.now() - began, 1s);
 }
 
+TEST_F(ClientOutages, AMemberOutlivesTheRefusalOfItsFirstPartition) {
+  add_nodes(1);
+  create("t", 1);
+  const Process& process = add_process();
+  SubscribeOptions options{.topics = {"t"}, .group = "g"};
+  options.on_notice = [this, owner = process.owner()](const SubscriptionNotice& told) {
+    if (told.kind == SubscriptionNotice::Kind::joined) scheduler_.pause(owner, scheduler_.now() + 3s);
+  };
+  const Pending<Subscriber> joining = process.client.subscribe(options);
+  run_for(2s);
+  ASSERT_TRUE(outcome_of(admin().delete_topic("t")));
+  run_for(5s);
+  const auto member = outcome_of(joining);
+  EXPECT_TRUE(member && !member->failure());
+}
+
 }  // namespace
 }  // namespace sluice::client::sim
