@@ -40,7 +40,7 @@ std::vector<std::byte> take_batch(ByteReader& in, unsigned options) {
 }
 
 /// A batch counts only if all its records can be read.
-bool apply(ByteSpan batch, LastValues& values) {
+bool take_values(ByteSpan batch, LastValues& values) {
   std::vector<std::byte> scratch;
   LastValues changed = values;
   const auto read = for_each_record(batch, scratch, kMostUnpackedBytes, [&](const RecordView& record) {
@@ -63,7 +63,7 @@ LastValues compact_and_read(FuzzedLog& fuzzed) {
   for (Offset at(0); at < log.end_offset();) {
     const auto read = fuzzed.run<LogRead>([&](auto done) { log.read(at, 1, log.end_offset(), std::move(done)); });
     CHECK(read && read->batches.size() == 1);
-    apply(read->batches.front(), values);
+    take_values(read->batches.front(), values);
     at = parse_batch_header(read->batches.front())->next_offset();
   }
   return values;
@@ -79,7 +79,7 @@ void fuzz(ByteReader in) {
     if (!header) continue;
     std::vector<std::int32_t> keyless;
     const bool accepted = check_keys(*header, batch, 2, keyless).has_value();
-    const bool readable = apply(fuzzed.append(batch), values);
+    const bool readable = take_values(fuzzed.append(batch), values);
     CHECK(accepted == (readable && keyless.empty()) && keyless.size() <= 2);
     if ((options & kPassBit) != 0) CHECK(compact_and_read(fuzzed) == values);
   }
