@@ -86,7 +86,8 @@ class Values(PageTest):
 
     def test_gzip_and_large_values(self):
         self.show(gzip.compress(b'{"a": 1}'), "gzip (guessed, JSON inside)", '"a": 1')
-        self.show(gzip.compress(b"line\n" * (20 << 20)), "the first 10 MiB")
+        self.show(gzip.compress(b"line\n" * (20 << 20)), "the first 10 MiB", "only the beginning")
+        self.assertEqual(self.page.run("return document.querySelector('pre.gzip').textContent").count("line"), 20_000)
         value = bytes(range(1, 256)) * 9000
         clients.produce(self.node, "t", [value], message_max_bytes=3_000_000)
         self.open("records?topic=t&record=0:2", "first 1.0 MiB of 2.2 MiB")

@@ -14,6 +14,8 @@ import { Copy, Failure, Notice } from "./page";
 
 const MOST_COLOURED_TOKENS = 20_000;
 const MOST_SHOWN_CHARACTERS = 2 << 20;
+/** A browser needs many seconds to lay out some hundred thousand lines. */
+const MOST_SHOWN_LINES = 20_000;
 
 function useDecoded(bytes: Uint8Array | null, isWhole: boolean, format?: Format, file?: SchemaFile): Decoded | undefined {
   const [decoded, setDecoded] = useState<Decoded>();
@@ -42,8 +44,8 @@ export function Preview({ bytes, most, of = "", size = bytes?.length }: { bytes:
 }
 
 function Content({ name, decoded }: { name: string; decoded: Decoded }) {
+  const text = useMemo(() => decoded.text.slice(0, MOST_SHOWN_CHARACTERS).split("\n", MOST_SHOWN_LINES).join("\n"), [decoded]);
   const content = useMemo(() => {
-    const text = decoded.text.slice(0, MOST_SHOWN_CHARACTERS);
     if (!decoded.isJson) return visibleLines(text);
     const tokens = layOut(text);
     if (tokens.length > MOST_COLOURED_TOKENS) return visibleLines(tokens.map((token) => token.text).join("").slice(0, 2 * MOST_SHOWN_CHARACTERS));
@@ -52,7 +54,7 @@ function Content({ name, decoded }: { name: string; decoded: Decoded }) {
   return (
     <>
       <pre tabIndex={0} role="region" aria-label={"The " + name} class={decoded.format}>{content}</pre>
-      {decoded.text.length > MOST_SHOWN_CHARACTERS && <p class="quiet">These are the first 2 million characters. Copy has all.</p>}
+      {decoded.text.length > text.length && <p class="quiet">This is only the beginning. Copy has all.</p>}
     </>
   );
 }
