@@ -21,21 +21,18 @@ std::optional<Offset> last_cut_up_to(std::span<const RetentionSegment> segments,
   return cut;
 }
 
-/// Asks the queues to free the records below `wanted`. Returns the first one that they still need.
-std::optional<Offset> ask_queues_to_free(const GroupShared& group, Partition& partition, Offset wanted) {
-  const std::optional<Offset> held = group.queues->holds_from(partition.state.id());
-  if (!held || *held >= wanted) return std::nullopt;
+void ask_queues_to_free(const GroupShared& group, Partition& partition, Offset wanted) {
   partition.expired_below = std::max(partition.expired_below, wanted);
   group.context.observer.queues_changed(group.id, partition.state.id());
-  return held;
 }
 
 /// `retention.ms` waits for the queues. `retention.bytes` waits for one check, and only for waiting and dead jobs. The
 /// last check has `announced` its cut to the queues.
 std::optional<Offset> cut_beside_queues(const GroupShared& group, Partition& partition,
                                         std::span<const RetentionSegment> segments, Offset wanted, Offset announced) {
-  const std::optional<Offset> held = ask_queues_to_free(group, partition, wanted);
-  if (!held) return wanted;
+  const std::optional<Offset> held = group.queues->holds_from(partition.state.id());
+  if (!held || *held >= wanted) return wanted;
+  ask_queues_to_free(group, partition, wanted);
   Offset most = retention_cut(partition.state.settings(), segments, std::nullopt).value_or(Offset(0));
   if (announced < most) most = group.queues->first_job_for_spool(partition.state.id(), {announced, most});
   return last_cut_up_to(segments, std::max(*held, most));
@@ -49,8 +46,7 @@ std::optional<Offset> cut_of_read_records(const GroupShared& group, Partition& p
   for (const QueueState* const queue : group.queues->in(partition.state.id())) most = std::min(most, queue->next);
   if (most == wanted) return wanted;
   partition.doomed_below = wanted;
-  partition.expired_below = std::max(partition.expired_below, wanted);
-  group.context.observer.queues_changed(group.id, partition.state.id());
+  ask_queues_to_free(group, partition, wanted);
   const Offset by_size = retention_cut(partition.state.settings(), segments, std::nullopt).value_or(Offset(0));
   return last_cut_up_to(segments, std::max(most, std::min({announced, by_size, wanted})));
 }
@@ -72,7 +68,9 @@ void PartitionMachine::enforce_retention(bool clock_trusted) {
     const Offset announced = std::exchange(partition->expired_below, Offset(0));
     partition->doomed_below = Offset(0);
     // Each replica compacts on its own, but only the leader can move jobs out of the way.
-    if (partition->log && settings.compacts()) ask_queues_to_free(group_, *partition, partition->log->sealed_end());
+    if (partition->log && settings.compacts())
+      if (const Offset sealed = partition->log->sealed_end(); group_.queues->compactable_below(id, sealed) < sealed)
+        ask_queues_to_free(group_, *partition, sealed);
     if (partition->memory || !settings.deletes() || (settings.retention_ms < 0 && settings.retention_bytes < 0))
       continue;
     segments.clear();

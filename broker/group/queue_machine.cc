@@ -102,6 +102,11 @@ std::optional<Offset> QueueMachine::holds_from(const PartitionId& partition) con
   return lowest;
 }
 
+Offset QueueMachine::compactable_below(const PartitionId& partition, Offset end) const {
+  for (const QueueState* const queue : in(partition)) end = std::min(end, queue->holds_compaction_from());
+  return end;
+}
+
 Offset QueueMachine::first_job_for_spool(const PartitionId& partition, OffsetRange within) const {
   for (const QueueState* const queue : in(partition))
     for (auto at = queue->jobs.from(within.from); at != queue->jobs.ranges().end() && at->first < within.to; ++at)

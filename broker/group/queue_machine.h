@@ -37,8 +37,10 @@ class QueueMachine final : public StateMachine, private ChangedQueues {
   std::vector<const QueueState*> in(const PartitionId& partition) const;
 
   // ---- The records that queues still need. Retention, compaction and trims ask here ----
-  /// The lowest offset that `retention.ms` and compaction must not delete; nullopt: there is none.
+  /// The lowest offset that `retention.ms` must not delete; nullopt: there is none.
   std::optional<Offset> holds_from(const PartitionId& partition) const;
+  /// Lowers `end` to the first offset that compaction must not remove.
+  Offset compactable_below(const PartitionId& partition, Offset end) const;
   /// Returns the first waiting or dead job that is not in its spool, or else the end of the range.
   Offset first_job_for_spool(const PartitionId& partition, OffsetRange within) const;
 

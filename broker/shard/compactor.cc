@@ -28,8 +28,7 @@ bool Compactor::Target::may_be_compacted() const {
 }
 
 Offset Compactor::Target::free_below() const {
-  const Offset stable = partition->state.last_stable_offset();
-  return std::min(stable, replica->queues().holds_from(partition->state.id()).value_or(stable));
+  return replica->queues().compactable_below(partition->state.id(), partition->state.last_stable_offset());
 }
 
 Compactor::Target Compactor::find(const Key& key) const {

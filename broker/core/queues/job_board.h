@@ -42,7 +42,12 @@ class JobBoard {
   void note(JobEvent event, JobNote note);
   /// Counts jobs whose records are gone. They have left the board already, and `last` is one of them.
   void count_lost(std::uint64_t jobs, Offset last, std::int64_t now_ms);
-  void count_gaps_from(Offset offset) { note(JobEvent::purged, {.offset = offset}); }
+  void set_scanned(const ScannedRecords& scanned) {
+    note(JobEvent::done, {.offset = scanned.end, .time_ms = static_cast<std::int64_t>(scanned.empty)});
+  }
+  void set_counted_damage(const OffsetRange& span) {
+    note(JobEvent::purged, {.offset = span.from, .time_ms = span.to.value});
+  }
   /// The partition exists when this change is applied.
   void set_spool(const TopicId& spool, std::uint64_t segment_bytes);
   /// See RunSet::apply().

@@ -28,7 +28,13 @@ struct JobNote {
 };
 struct JobTally {
   std::uint64_t count = 0;
-  JobNote last;  ///< of `retried`, `dead` and `lost`. That of `purged` stores counts_gaps_from()
+  JobNote last;  ///< of `retried`, `dead` and `lost`. The others store scanned() and counted_damage()
+};
+
+/// The unread records that the leader has released for compaction.
+struct ScannedRecords {
+  Offset end{0};
+  std::uint64_t empty = 0;  ///< the number of their offsets that had no job at that time
 };
 
 /// All of the state but the open jobs. A copy is cheap.
@@ -46,9 +52,16 @@ struct QueueHead {
 
   JobTally& tally(JobEvent event) { return tallies[static_cast<std::size_t>(event)]; }
   const JobTally& tally(JobEvent event) const { return tallies[static_cast<std::size_t>(event)]; }
-  /// An unread offset from here on is a lost job if its record is missing. Earlier gaps may be older than the queue.
-  /// It is -1 until the first leader has set it.
-  Offset counts_gaps_from() const { return tally(JobEvent::purged).last.offset; }
+  ScannedRecords scanned() const {
+    const JobNote& note = tally(JobEvent::done).last;
+    return note.offset > next ? ScannedRecords{note.offset, static_cast<std::uint64_t>(note.time_ms)}
+                              : ScannedRecords{next};
+  }
+  /// It spans the offsets of the last trim of damage.
+  OffsetRange counted_damage() const {
+    const JobNote& note = tally(JobEvent::purged).last;
+    return {note.offset, Offset(note.time_ms)};
+  }
 };
 
 struct QueueState : QueueHead {
@@ -62,12 +75,14 @@ struct QueueState : QueueHead {
     const bool is_untouched = job.state == JobState::ready && job.attempts == 0 && !job.was_due;
     return !job.is_spooled() && !job.unreadable && (keeps() || !is_untouched);
   }
-  /// The lowest offset that `retention.ms` and compaction must not delete; nullopt: there is none.
+  /// The lowest offset that `retention.ms` must not delete; nullopt: there is none.
   std::optional<Offset> holds_from() const {
     for (const auto& [from, range] : jobs.ranges())
       if (holds_log(range.job)) return from;
     return keeps() ? std::optional(next) : std::nullopt;
   }
+  /// The lowest offset that compaction must not remove.
+  Offset holds_compaction_from() const { return holds_from().value_or(scanned().end); }
 
   OpenJobs jobs;
   bool detached = false;  ///< its leader or a checkpoint may hold the state for a moment longer

@@ -27,7 +27,7 @@ void end_walk(const JobsStepPtr& step) {
     count_changed(*step, site.board().erase({Offset(0), site.state().next}));
     skip_unread(*step, std::clamp(Offset(step->question.reset()), site.partition().start_offset(),
                                   site.partition().end_offset()));
-    site.board().count_gaps_from(site.partition().end_offset());
+    site.board().set_scanned({});
   }
   --site.walks;
   site.commit([step] { step->finish(); });

@@ -17,7 +17,7 @@ struct WaitingTrim {
   PartitionId partition;
   Offset before;
   UniqueFunction<void()> done;
-  Offset saved_below{-1};
+  Offset read_below{-1}, saved_below{-1};
   SteadyTime gives_up{0};
 };
 
@@ -25,10 +25,13 @@ void await_saved_jobs(ServiceContext& context, WaitingTrim trim) {
   const std::vector<QueueLeader*> leaders = context.service<QueueLeaders>().in(trim.partition);
   if (leaders.empty() || context.draining || leaders.front()->replica()->lacks_room()) return trim.done();
   Replica& replica = *leaders.front()->replica();
-  const Offset start = std::min(replica.find(trim.partition)->state.start_offset(), trim.before);
-  const Offset first = replica.queues().first_job_for_spool(trim.partition, {start, trim.before});
-  if (first > trim.saved_below) {
-    trim.saved_below = first;
+  Offset read = trim.before;
+  for (QueueLeader* const leader : leaders) read = std::min(read, leader->read_for_trim(trim.before));
+  const Offset start = std::min(replica.find(trim.partition)->state.start_offset(), read);
+  const Offset first = replica.queues().first_job_for_spool(trim.partition, {start, read});
+  if (read > trim.read_below || first > trim.saved_below) {
+    trim.read_below = std::max(trim.read_below, read);
+    trim.saved_below = std::max(trim.saved_below, first);
     trim.gives_up = context.clock.steady() + kTrimWaitsForMove;
   }
   if (first == trim.before || context.clock.steady() >= trim.gives_up) return trim.done();
@@ -42,7 +45,7 @@ void count_damaged(SpoolSite& site, std::uint64_t jobs, Offset last) {
   site.may_end_command();
 }
 
-/// A running job may still be done. The reader counts the unread jobs from counts_gaps_from() on.
+/// A running job may still be done.
 void give_up_in_topic(SpoolSite& site, const LostOffsets& lost) {
   JobBoard& board = site.board();
   for (Offset from = lost.from; from < lost.to;) {
@@ -53,8 +56,17 @@ void give_up_in_topic(SpoolSite& site, const LostOffsets& lost) {
     if (const OpenJob& job = at->second.job; !job.is_spooled() && job.state != JobState::running)
       count_damaged(site, board.erase(jobs), jobs.from);
   }
-  const OffsetRange unread{std::max(lost.from, site.state().next), std::min(lost.to, site.state().counts_gaps_from())};
-  if (unread.from < unread.to) count_damaged(site, size_of(unread), unread.from);
+}
+
+/// The reader counts the scanned ones. An unfinished trim lists its last ranges again, and these must not count twice.
+void give_up_unread(SpoolSite& site, std::span<const LostOffsets> lost) {
+  const OffsetRange counted = site.state().counted_damage();
+  if (lost.empty() || (counted.from <= lost.front().from && counted.to == lost.back().to)) return;
+  std::uint64_t jobs = 0;
+  for (const LostOffsets& range : lost)
+    jobs += size_of({std::clamp(site.state().scanned().end, range.from, range.to), range.to});
+  site.board().set_counted_damage({lost.front().from, lost.back().to});
+  count_damaged(site, jobs, lost.back().from);
 }
 
 /// The part keeps the run's times and offsets as bounds. Its first read corrects its head.
@@ -112,6 +124,7 @@ void give_up_damaged_jobs(ServiceContext& context, const PartitionId& partition,
       if (log == partition) give_up_in_topic(leader->spool().site(), range);
       if (log == leader->state().spool) give_up_in_spool(leader->spool().site(), range);
     }
+    if (log == partition) give_up_unread(leader->spool().site(), lost);
     leader->wake();
   }
   leaders.front()->commit(std::move(done));

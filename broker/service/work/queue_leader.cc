@@ -29,15 +29,6 @@ JobMemory& job_memory_of(QueuesOfShard& shard, RaftGroupId group) {
   return own;
 }
 
-/// The offsets of `range` for which the batch has no record any more. Markers and aborted records are no jobs.
-std::uint64_t gaps_in(const JobBatch& batch, const OffsetRange& range) {
-  if (range.from >= range.to || !batch.has_jobs || batch.part.unreadable) return 0;
-  if (!batch.part.records) return parse_batch_header(batch.stored)->filler() ? size_of(range) : 0;
-  const auto& records = batch.part.records->records();
-  const auto at = [&](Offset offset) { return std::ranges::lower_bound(records, offset, {}, &RecordView::offset); };
-  return size_of(range) - static_cast<std::uint64_t>(at(range.to) - at(range.from));
-}
-
 }  // namespace
 
 QueueLeader::QueueLeader(QueuesOfShard& shard, Replica& replica, const std::shared_ptr<QueueState>& applied)
@@ -49,13 +40,9 @@ QueueLeader::QueueLeader(QueuesOfShard& shard, Replica& replica, const std::shar
       board_(*applied, log_->changes(), job_memory_of(shard, group_)),
       leases_(board_, options(), shard.context.random, [this] { log_->may_cut(); }),
       records_(std::make_shared<JobRecords>(shard.cache, *this, [this] { resume_takes(); })),
+      scan_(shard.cache, *this),
       spool_(std::make_unique<Spool>(shard.context, *this, shard.spools)) {
   leases_.take_over(now());
-  if (state().counts_gaps_from() >= Offset(0)) return;
-  // Compaction has not thinned the active segment so far, but it will not wait for a queue without `keep`.
-  const Partition& led = partition();
-  board_.count_gaps_from(led.state.settings().compacts() && !state().keeps() ? led.log->sealed_end()
-                                                                             : led.state.end_offset());
 }
 
 QueueLeader::~QueueLeader() {
@@ -68,6 +55,11 @@ Replica* QueueLeader::replica() const { return log_->is_open() && !applied_->det
 const Partition& QueueLeader::partition() const { return *replica_.find(state().partition); }
 
 Offset QueueLeader::end() const { return partition().state.end_for(state().rules.isolation); }
+
+/// With `keep`, compaction waits for the reader anyway.
+Offset QueueLeader::scan_end() const {
+  return !state().keeps() && partition().state.settings().compacts() ? end() : Offset(0);
+}
 
 JobTime QueueLeader::now() const {
   return {shard_.lease_clock.now(shard_.context.clock.steady()), shard_.context.cluster_time().count()};
@@ -89,7 +81,7 @@ void QueueLeader::wake() {
 
 void QueueLeader::follow_applied() {
   if (applied_->rules.isolation != state().rules.isolation) records_->clear();
-  doomed_below_ = Offset(0);
+  doomed_below_ = trimmed_below_ = Offset(0);
   board_.set_rules(applied_->rules);
   if (const Offset expired = partition().expired_below; expired > partition().state.start_offset())
     spool_->free_below(expired);
@@ -112,6 +104,7 @@ void QueueLeader::review(std::optional<std::size_t> idle_workers) {
   if (!idle_workers && !is_loading() && state().next >= doomed_below_ &&
       (index.fresh_jobs != 0 || state().next >= end()))
     records_->clear();
+  scan_.step(scan_end(), time);
   if (state().next >= end())
     unread_since_ms_.reset();
   else if (!unread_since_ms_)
@@ -185,15 +178,25 @@ void QueueLeader::save_delayed_jobs() {
   if (state().next < partition().doomed_below) doomed_below_ = partition().doomed_below;
 }
 
+Offset QueueLeader::read_for_trim(Offset before) {
+  const Offset readable = std::min(before, end());
+  if (state().next < readable) {
+    trimmed_below_ = std::max(trimmed_below_, readable);
+    doomed_below_ = std::max(doomed_below_, readable);
+    wake();
+  }
+  return applied_->next < readable ? applied_->next : before;
+}
+
 /// Retention waits for the reader. So this gives up what would stop the reader, and what retention would delete anyway.
 void QueueLeader::give_way_to_retention(const JobTime& time) {
   if (doomed_below_ == Offset(0)) return;
-  doomed_below_ = std::min(doomed_below_, partition().doomed_below);
+  doomed_below_ = std::min(doomed_below_, std::max(partition().doomed_below, trimmed_below_));
   const Offset next = state().next;
   const auto& error = records_->error(false);
   if (next < doomed_below_ && (partition().failed || (error && error->code == Errc::corrupt))) {
     board_.set_next(doomed_below_);
-    count_removed(size_of({next, doomed_below_}), next, "retention", time);
+    count_removed(size_of({next, doomed_below_}), next, "retention or a trim", time);
   }
   if (state().next >= doomed_below_) {
     if (!board_.index().delayed.empty()) spool_->free_below(partition().expired_below);
@@ -208,7 +211,7 @@ void QueueLeader::give_way_to_retention(const JobTime& time) {
     const auto& [from, range] = *board_.jobs().from(*at++);
     if (range.job.attempts == 0 && !range.job.is_spooled()) lost += board_.erase({from, range.to});
   }
-  count_removed(lost, next.plus(-1), "retention", time);
+  count_removed(lost, next.plus(-1), "retention or a trim", time);
 }
 
 bool QueueLeader::may_wake(const DueOrder& job) const { return state().rules.per_key == 0 || spool_->may_wake(job); }
@@ -261,6 +264,7 @@ bool QueueLeader::read(std::uint64_t wanted, JobRecords::Load load, const JobTim
   JobIntake intake(board_, leases_, options(), wanted, time);
   intake.keep_only_delayed_below(doomed_below_);
   const Offset until = first < doomed_below_ ? std::min(doomed_below_, end()) : end();
+  const ScannedRecords scanned = state().scanned();
   std::uint64_t gaps = 0;
   Offset last_gap;
   for (std::size_t bytes = 0; bytes <= 2 * options().read_bytes && intake.next() < until && !intake.is_over();) {
@@ -268,20 +272,23 @@ bool QueueLeader::read(std::uint64_t wanted, JobRecords::Load load, const JobTim
     if (batch == nullptr) break;
     const JobBatch::Part& part = batch->part;
     bytes += part.records ? part.records->memory_bytes() : batch->stored.size();
-    const Offset from = std::max(intake.next(), state().counts_gaps_from());
+    const Offset from = intake.next();
     if (part.unreadable)
       intake.add_unreadable(part.range.to, *part.unreadable);
     else
       intake.add(part.records ? std::span(part.records->records()) : std::span<const RecordView>(), part.range.to);
-    if (const std::uint64_t missing = gaps_in(*batch, {from, intake.next()}); missing != 0) {
+    if (const std::uint64_t missing = empty_offsets_in(*batch, {from, std::min(intake.next(), scanned.end)});
+        missing != 0) {
       gaps += missing;
       last_gap = from;
     }
     if (!intake.has_jobs_to_take() || first < doomed_below_) records_->passed(intake.next());
   }
   intake.finish();
-  count_removed(gaps, last_gap, "compaction or damage", time);
-  count_removed(intake.skipped(), first, "retention", time);
+  const std::uint64_t known = std::min(gaps, scanned.empty);
+  if (known != 0) board_.set_scanned({scanned.end, scanned.empty - known});
+  count_removed(gaps - known, last_gap, "compaction or damage", time);
+  count_removed(intake.skipped(), first, "retention or a trim", time);
   log_->may_cut();
   read_to_ = state().next;
   if (read_to_ != first) unread_since_ms_.reset();
@@ -298,6 +305,7 @@ void QueueLeader::arm_timer(const JobTime& time) {
   // Other queues free the memory of the Raft group without a word.
   if (waits_for_room_ || fresh_waits_ || records_->error(false) || records_->error(true) || !index.delayed.empty())
     within(kLeaderLooksEvery);
+  if (state().scanned().end < scan_end()) within(kLeaderLooksEvery);
   if (!index.lease_ends.empty()) within(index.lease_ends.begin()->first - time.leases);
   if (!index.retrying.empty()) at(*index.retrying.begin());
   if (!index.delayed.empty() && may_wake(*index.delayed.begin())) at(*index.delayed.begin());
@@ -332,7 +340,10 @@ void QueueLeader::add_figures(pb::LedQueue& into) {
   into.set_unstable(size_of({std::clamp(state().next, end(), led.state.end_offset()), led.state.end_offset()}));
   if (const auto open = led.state.oldest_transaction(); open && into.unstable() != 0)
     into.set_unstable_producer(open->producer.id.value);
-  if (const auto held = led.expired_below > led.state.start_offset() ? state().holds_from() : std::nullopt)
+  const auto holds_from = [&] {
+    return led.state.settings().compacts() ? std::optional(state().holds_compaction_from()) : state().holds_from();
+  };
+  if (const auto held = led.expired_below > led.state.start_offset() ? holds_from() : std::nullopt)
     for (const auto& segment : led.log->segments())
       if (segment.next > *held && segment.base < led.expired_below)
         into.set_held_bytes(into.held_bytes() + segment.size_bytes);

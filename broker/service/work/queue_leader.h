@@ -18,6 +18,7 @@
 #include "broker/group/queue_log.h"
 #include "broker/service/spool/spool_share.h"
 #include "broker/service/work/job_picks.h"
+#include "broker/service/work/unread_scan.h"
 #include "protocol/base/line_budget.h"
 
 namespace sluice::broker {
@@ -64,6 +65,8 @@ class QueueLeader final : public SpoolHost, public std::enable_shared_from_this<
   void follow_applied();
   /// Reads the records that retention is about to delete, also without workers, and keeps the delayed jobs among them.
   void save_delayed_jobs();
+  /// The same for a trim. Returns the first record that the applied state has still to read, or else `before`.
+  Offset read_for_trim(Offset before);
   /// `idle_workers`: nullopt if the queue has no worker here.
   void review(std::optional<std::size_t> idle_workers);
   /// replica() is not null.
@@ -95,6 +98,7 @@ class QueueLeader final : public SpoolHost, public std::enable_shared_from_this<
   const QueueOptions& options() const { return shard_.context.options.queues; }
   const Partition& partition() const;
   Offset end() const;
+  Offset scan_end() const;
   void catch_up(const JobTime& time);
   void drop_lost_jobs(const JobTime& time);
   void give_way_to_retention(const JobTime& time);
@@ -120,13 +124,15 @@ class QueueLeader final : public SpoolHost, public std::enable_shared_from_this<
   JobLeases leases_;
   JobProgress progress_;
   const std::shared_ptr<JobRecords> records_;
+  UnreadScan scan_;
   std::vector<UniqueFunction<void()>> after_load_;
   std::uint64_t last_wanted_ = 1;  ///< by a take
   std::size_t unsent_bytes_ = 0;   ///< this leader's part of the shard's
   Offset lost_below_{0};           ///< the partition's start at the last look
   std::optional<Offset> read_past_;
-  Offset doomed_below_{0};  ///< see save_delayed_jobs()
-  Offset read_to_;          ///< `next` at the last look
+  Offset doomed_below_{0};   ///< see save_delayed_jobs()
+  Offset trimmed_below_{0};  ///< see read_for_trim()
+  Offset read_to_;           ///< `next` at the last look
   std::optional<std::int64_t> unread_since_ms_;
   Clock::TimerId timer_ = 0;
   SteadyTime timer_at_{0};

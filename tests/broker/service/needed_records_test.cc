@@ -79,6 +79,79 @@ TEST_F(NeededRecords, WaitingAndDeadJobsMoveOutOfCompactionsWay) {
   EXPECT_EQ(work_for(2s), offsets(1, 5));
 }
 
+TEST_F(NeededRecords, CompactedJobsCountAlsoAmongOlderGaps) {
+  begin_compacted({});
+  submit(DetachQueueCommand{partition(), kQueue});
+  publish_replaced();
+  run(60s);
+  submit(AttachQueueCommand{partition(), kQueue, "mailer", {.paused = true}});
+  publish({{.key = "b"}, {.key = "c"}});
+  run(60s);
+  restart();
+  alter({});
+  run(1s);
+  EXPECT_EQ(take(worker()), "5-7");
+  EXPECT_EQ(jobs(), "3 running, 2 lost");
+}
+
+TEST_F(NeededRecords, RestoredGapsAreNoLoss) {
+  begin_compacted({.paused = true});
+  BatchBuilder builder(BatchBuilder::Options{});
+  builder.skip(5);
+  builder.add(clock().wall().count(), as_bytes("key"), as_bytes("job"), {});
+  const std::vector<std::byte> thinned = builder.build();
+  append(thinned);
+  run(5s);
+  alter({});
+  append(thinned);
+  TestWorker& one = worker();
+  for (int round = 0; round < 2; ++round) take(one);
+  EXPECT_EQ(jobs(), "2 running");
+}
+
+TEST_F(NeededRecords, CompactionSparesAnUnreadDelayedJob) {
+  begin_compacted({});
+  for (const auto delay : {0h, 0h, 1h, 0h}) publish_delayed(1, delay);
+  run(90s);
+  EXPECT_EQ(values().size(), 1U);
+  skip(1h);
+  EXPECT_EQ(sorted(work_for(2s)), offsets(2, 4));
+  EXPECT_EQ(jobs(), "2 lost");
+}
+
+TEST_F(NeededRecords, CompactionWaitsForADelayedJobBehindALargeBacklog) {
+  options.queues.most_open_jobs = 20;
+  begin_compacted({});
+  publish_delayed(50, 0h);
+  publish_delayed(1, 1h);
+  publish_delayed(1, 0h);
+  run(90s);
+  EXPECT_GT(figures().held_bytes(), 0U);
+  work_for(2s);
+  skip(1h);
+  EXPECT_EQ(work_for(2s), offsets(50, 51));
+}
+
+TEST_F(NeededRecords, ATrimSavesUnreadDelayedJobs) {
+  begin({.keep = true});
+  for (const auto delay : {0h, 1h, 0h, 0h}) publish_delayed(2, delay);
+  trim(7);
+  EXPECT_EQ(jobs(), "1 ready, 2 waiting, 5 lost");
+  skip(1h);
+  EXPECT_EQ(sorted(work_for(2s)), (Offsets{2, 3, 7}));
+}
+
+TEST_F(NeededRecords, ARepeatedTrimOfDamageCountsUnreadJobsOnce) {
+  begin({.paused = true});
+  publish(10);
+  const std::vector<LostOffsets> lost{{Offset(1), Offset(2)}, {Offset(5), Offset(8)}};
+  for (const std::size_t rest : {2U, 2U, 1U})
+    EXPECT_TRUE(answer_to<Result<void>>([&](auto done) {
+      give_up_damaged_jobs(leader_context(), partition(), partition(), std::span(lost).last(rest), done);
+    }));
+  EXPECT_EQ(applied().tally(JobEvent::lost).count, 4U);
+}
+
 TEST_F(NeededRecords, ATrimSavesAFewWaitingAndDeadJobs) {
   begin();
   publish_dead(1);

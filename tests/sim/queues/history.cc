@@ -158,13 +158,13 @@ std::optional<History::Exits> History::leave(Job& job) {
                    (alive && is_ordered(Order::Verb::purge, offset, false, now_, now_));
   exits[kExpired] = dead && !state_.rules.keep && around_.log.retention &&
                     now_ + std::chrono::abs(around_.wrong_clock.skew) >= job.alive_at + *around_.log.retention;
-  // The leader gives up jobs just before retention takes them, but none that is delayed or has failed.
+  // The leader gives up jobs just before retention or a trim takes them, but none that is delayed or has failed.
   const TrueRecord& record = around_.log.records.at(offset);
   const WallTime latest = now_ + std::chrono::abs(around_.wrong_clock.skew);
   const bool has_expired =
       !state_.rules.keep && around_.log.retention && latest >= record.written + *around_.log.retention;
-  const bool is_doomed = (has_expired || around_.log.limits_bytes) && job.is.attempts <= (runs ? 1U : 0U) &&
-                         (record.due <= latest || !job.leases.empty());
+  const bool is_doomed = (has_expired || around_.log.limits_bytes || offset < around_.log.trimmed_to) &&
+                         job.is.attempts <= (runs ? 1U : 0U) && (record.due <= latest || !job.leases.empty());
   exits[kLost] = compacted || (in_log && (offset < state_.start || is_doomed));
   if (exits.none()) violate("vanished job", offset, "has left without a cause");
   if (compacted && !runs && exits.count() == 1) around_.count("compacted jobs");
