@@ -118,6 +118,8 @@ ServiceOptions service_options(const Settings& settings, const NodeIdentity& ide
   options.transactions.most_ids = settings.transactions_max_ids;
   options.queues.lease = Millis(settings.queues_lease_ms);
   options.queues.memory_bytes = settings.queues_memory_bytes;
+  options.queues.spool.most_runs = std::max(
+      SpoolOptions().most_runs, SpoolOptions().most_runs * options.queues.memory_bytes / QueueOptions().memory_bytes);
   return options;
 }
 

@@ -166,11 +166,13 @@ struct QueueCauseList {
       advice = blocker_advice() + " " + advice;
     }
     if (!jobs.at_spool_limit.empty()) {
-      text += fmt::format(" The waiting and dead jobs in {} fill the topic's retention.bytes.", jobs.at_spool_limit);
+      text +=
+          fmt::format(" The waiting and dead jobs in {} fill the topic's retention.bytes, and their share of the disk.",
+                      jobs.at_spool_limit);
       advice = fmt::format("Raise the topic's retention.bytes, or run {}.", command("purge", "--dead"));
     } else if (!jobs.at_run_limit.empty()) {
       text += " The broker has no room for more waiting and dead jobs.";
-      advice = fmt::format("Run {}, or delay fewer jobs.", command("purge", "--dead"));
+      advice = fmt::format("Raise the broker's setting queues.memory_bytes, or run {}.", command("purge", "--dead"));
     }
     add({"limit", true, std::move(text), std::move(advice), jobs.blocker ? jobs.blocker->id : "", true});
   }

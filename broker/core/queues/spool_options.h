@@ -1,4 +1,5 @@
-// The sizes and limits of the spools of queues. Only tests and simulators change them. Plain values.
+// The sizes and limits of the spools of queues. `most_runs` grows with `queues.memory_bytes`. Only tests and simulators
+// change the others. Plain values.
 #pragma once
 
 #include <cstddef>

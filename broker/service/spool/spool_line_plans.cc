@@ -3,9 +3,7 @@
 #include <functional>
 #include <vector>
 
-#include "broker/group/queue_machine.h"
 #include "broker/service/spool/spool_mover.h"
-#include "broker/shard/shard.h"
 
 namespace sluice::broker {
 namespace {
@@ -42,22 +40,13 @@ bool SpoolMover::has_crowding_lines() const {
          index.blocked.size() >= long_line_of(site_.options());
 }
 
-/// A backlog with few keys would be copied as a whole. So the spools stop when they are as large as the disk's free space.
-bool SpoolMover::has_disk_for_lines() const {
-  std::uint64_t bytes = 0;
-  for (const auto& [attached, queue] : site_.replica().queues().all())
-    if (queue->runs.blocked_jobs() != 0) bytes += queue->runs.bytes();
-  const auto space = site_.context.shard->disk_space();
-  return !space || bytes <= space->free_bytes / sharing_groups();
-}
-
 MovePlan SpoolMover::plan_lines() {
   const JobIndex& index = site_.board().index();
   const bool is_full = pressed_ && site_.host.room() == 0;
   if (!has_level_ || lines_stay_ || (!is_full && !has_crowding_lines())) return {};
   // A run with a single job would save too little.
   std::vector<OpenLine> lines = longest_lines(index, is_full ? 2 : long_line_of(site_.options()));
-  lines_stay_ = lines.empty() ? is_full && !index.blocked.empty() : !has_disk_for_lines();
+  lines_stay_ = lines.empty() ? is_full && !index.blocked.empty() : !has_spare_disk();
   if (lines.empty() || lines_stay_) return {};
   lines.resize(std::min({lines.size(), kMostMovedLines, spare_small_runs()}));
   obstacles_.run_limit = lines.empty() && is_full;

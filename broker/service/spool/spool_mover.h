@@ -62,6 +62,7 @@ class SpoolMover {
   std::size_t sharing_groups() const;
   std::size_t spare_runs() const;
   std::size_t spare_small_runs() const;
+  bool has_spare_disk() const;
   std::uint64_t live_bytes() const;
   bool has_room_for_places() const;
   bool is_mostly_garbage(std::uint64_t bytes) const;
@@ -71,7 +72,6 @@ class SpoolMover {
   // ---- spool_line_plans.cc ----
   MovePlan plan_lines();
   bool has_crowding_lines() const;
-  bool has_disk_for_lines() const;
 
   SpoolSite& site_;
   SpoolTurns::Ticket ticket_;

@@ -5,6 +5,7 @@
 #include "broker/core/cluster/spread.h"
 #include "broker/group/queue_machine.h"
 #include "broker/service/spool/spool_mover.h"
+#include "broker/shard/shard.h"
 
 namespace sluice::broker {
 namespace {
@@ -84,18 +85,33 @@ std::size_t SpoolMover::sharing_groups() const {
   return groups_sharing_budget(site_.context.view, site_.context.options.node, site_.context.options.groups.size());
 }
 
+/// The last quarter of the Raft group's runs is a reserve, of which each spool may use an equal part.
 std::size_t SpoolMover::spare_runs() const {
   const std::size_t share = std::max<std::size_t>(site_.options().most_runs / sharing_groups(), 1);
-  std::size_t runs = site_.state().runs.size();
-  for (const auto& [attached, queue] : site_.replica().queues().all())
+  const AttachedQueues& queues = site_.replica().queues().all();
+  const std::size_t own = site_.state().runs.size(), reserve = share / 4;
+  std::size_t runs = own;
+  for (const auto& [attached, queue] : queues)
     if (attached != site_.state().attached) runs += queue->runs.size();
-  return share - std::min(share, runs);
+  const auto left = [](std::size_t limit, std::size_t used) { return limit - std::min(limit, used); };
+  const std::size_t part = std::max<std::size_t>(reserve / queues.size(), 1);
+  return std::max(left(share - reserve, runs), std::min(left(part, own), left(share, runs)));
 }
 
-/// Many keys make many small runs. With those, a spool leaves as many runs to the others as it has itself.
+/// Many keys make many small runs. With those, a spool leaves a quarter as many runs free as it has itself.
 std::size_t SpoolMover::spare_small_runs() const {
   const std::size_t spare = spare_runs();
-  return (spare - std::min(spare, site_.state().runs.size()) + 1) / 2;
+  return (spare - std::min(spare, site_.state().runs.size() / 4) + 1) / 2;
+}
+
+/// Whether the spool may grow by blocked jobs, or beyond `retention.bytes`. It stops at its Raft group's share of the free
+/// space, so it fills no disk. Spools with blocked jobs count together, because each may copy a whole backlog.
+bool SpoolMover::has_spare_disk() const {
+  std::uint64_t bytes = live_bytes();
+  for (const auto& [attached, queue] : site_.replica().queues().all())
+    if (attached != site_.state().attached && queue->runs.blocked_jobs() != 0) bytes += queue->runs.bytes();
+  const auto space = site_.context.shard->disk_space();
+  return !space || bytes <= space->free_bytes / sharing_groups();
 }
 
 MovePlan SpoolMover::within_limits(MovePlan plan) {
@@ -108,7 +124,7 @@ MovePlan SpoolMover::within_limits(MovePlan plan) {
   }
   const std::int64_t limit = site_.partition().settings().retention_bytes;
   const RunSet& runs = site_.state().runs;
-  if (limit < 0 || std::cmp_less_equal(runs.bytes() + plan.most_bytes, limit)) return plan;
+  if (limit < 0 || std::cmp_less_equal(runs.bytes() + plan.most_bytes, limit) || has_spare_disk()) return plan;
   const std::uint64_t used = bytes_of_runs_below(runs, site_.partition().start_offset());
   if (std::cmp_less(used, limit)) {
     plan.most_bytes = std::min<std::size_t>(plan.most_bytes, static_cast<std::uint64_t>(limit) - used);
@@ -218,7 +234,7 @@ MovePlan SpoolMover::plan_rescue() const {
     const bool rests = job.state == JobState::dead || (job.state == JobState::waiting && job.time_ms > soon);
     if (rests && site_.state().holds_log(job) && !add_range(job.line == 0 ? resting : lined, first, below, most)) break;
   }
-  if (!resting.empty() || !has_room_for_places()) return resting;
+  if (!resting.empty() || lined.empty() || !has_room_for_places()) return resting;
   return {.jobs = std::move(lined.jobs)};
 }
 
@@ -232,7 +248,7 @@ std::uint64_t SpoolMover::live_bytes() const {
 /// The limit of the runs does not count open jobs, so this one does.
 bool SpoolMover::has_room_for_places() const {
   const std::int64_t limit = site_.partition().settings().retention_bytes;
-  return limit < 0 || std::cmp_less(live_bytes(), limit);
+  return limit < 0 || std::cmp_less(live_bytes(), limit) || has_spare_disk();
 }
 
 bool SpoolMover::is_mostly_garbage(std::uint64_t bytes) const {

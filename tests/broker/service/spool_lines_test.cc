@@ -70,7 +70,7 @@ TEST_F(SpooledKeys, OperatorsFindThemAsBlocked) {
 TEST_F(SpooledKeys, TheyLeaveRunsToOthersAndDrainAtThatLimit) {
   options.queues.spool.most_runs = 10;
   block(600, 3);
-  EXPECT_EQ(figures().runs(), 5U);
+  EXPECT_EQ(figures().runs(), 7U);
   EXPECT_TRUE(figures().at_run_limit() && figures().at_open_limit());
   skip(2h);
   expect_in_order(work_for(20s), 600, 3);

@@ -299,7 +299,9 @@ TEST_F(QueueSpool, AFullSpoolDrainsAlthoughTheOpenJobsAreFullToo) {
   options.queues.spool = {.move_at_jobs = 1};
   options.queues.most_open_jobs = 100;
   value_bytes = 20'000;
+  options.groups.resize(257);  // each has a share of 4 MiB
   begin_with_retention({}, -1ms, kLimit);
+  store.set_capacity(1U << 30);
   publish_delayed(300, [](std::int64_t job) { return job < 200 ? 10s : 3600s; });
   const std::uint64_t moved = applied().runs.bytes();
   submit(AdvanceStartCommand{partition(), Offset(300)});
@@ -319,8 +321,28 @@ TEST_F(QueueSpool, DelayedJobsThatFitTheirTopicStopNoReadyOne) {
   EXPECT_EQ(work_for(2s), offsets(1000, 1001));
 }
 
+TEST_F(QueueSpool, JobsThatOutliveTheirRecordsStopNoReadyOneWhileTheDiskHasRoom) {
+  options.queues.most_open_jobs = 20;
+  begin_with_retention({}, -1ms, 20'000);
+  publish_delayed(300, 24h);
+  submit(AdvanceStartCommand{partition(), Offset(300)});
+  publish_delayed(101, [](std::int64_t job) { return job < 400 ? 24h : 0h; });
+  EXPECT_EQ(work_for(2s), offsets(400, 401));
+}
+
+TEST_F(QueueSpool, AQueueThatFillsTheRunsLeavesAReserveToOthers) {
+  options.queues.spool.most_runs = 16;
+  begin();
+  publish_delayed(1000, 1h);
+  run(5s);
+  ASSERT_TRUE(figures().at_run_limit());
+  submit(AttachQueueCommand{partition(), QueueId(78), "other", {}});
+  run(5s);
+  EXPECT_EQ(replica().queues().find(partition(), QueueId(78))->runs.size(), 2U);
+}
+
 TEST_F(QueueSpool, SmallRunsAreJoinedAndThenJobsStayOpen) {
-  options.queues.spool.most_runs = 4;
+  options.queues.spool.most_runs = 5;  // one is the reserve
   begin();
   for (int nth = 0; nth < 12; ++nth) publish_delayed(10, 20s);
   run(2s);
@@ -344,20 +366,20 @@ TEST_F(QueueSpool, JobsThatDieAtBothLimitsNeitherStopNorReorderTheOthers) {
 }
 
 /// The runs are made up. They lie far behind the spool's end, and are never due.
-TEST_F(QueueSpool, AMillionRunsAreTheLimit) {
+TEST_F(QueueSpool, OneQueueGetsThreeQuartersOfAMillionRuns) {
   begin();
   publish_delayed(20, 1h);
   const std::int64_t due_ms = (clock().wall() + 1000h).count();
-  for (std::int64_t nth = 2; nth < 1'000'000;) {
+  for (std::int64_t nth = 2; nth < 750'000;) {
     std::vector<SpoolRun> edit;
-    for (; nth < 1'000'000 && edit.size() < 100'000; ++nth)
+    for (; nth < 750'000 && edit.size() < 100'000; ++nth)
       edit.push_back({Offset(nth * 1000), 1000, 150'000, due_ms, due_ms});
     const QueueState& led = work().find(kGroup, partition(), kQueue)->host->board().state();
     ASSERT_TRUE(const_cast<RunSet&>(led.runs).apply(encode_runs(edit)));
   }
   publish_delayed(20, 5s);
   publish_delayed(20, 1h);
-  EXPECT_EQ(figures().runs(), 1'000'000U);
+  EXPECT_EQ(figures().runs(), 750'000U);
   EXPECT_EQ(figures().open_jobs(), 20U);
   EXPECT_TRUE(figures().at_run_limit());
   EXPECT_EQ(work_for(6s), offsets(20, 40));

@@ -213,10 +213,10 @@ bool QueueWorkload::is_spool_full(const Replica& replica, const QueueState& stat
   std::size_t groups = 1;
   for (NodeLife* const node : scene_.wire.nodes())
     if (node->api(0).self() == replica.log().leader()) groups = groups_sharing_limits(*node);
+  const std::size_t share = scene_.options.spool.most_runs / groups;
   const std::int64_t most_bytes = replica.partitions().at(state.partition)->state.settings().retention_bytes;
   return state.jobs.size() >= scene_.options.least_open_jobs &&
-         (runs >= scene_.options.spool.most_runs / groups ||
-          (most_bytes >= 0 && std::cmp_greater_equal(state.runs.bytes(), most_bytes)));
+         (runs >= share - share / 4 || (most_bytes >= 0 && std::cmp_greater_equal(state.runs.bytes(), most_bytes)));
 }
 
 }  // namespace
