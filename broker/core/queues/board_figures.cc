@@ -82,6 +82,13 @@ void add_blocking_job(const JobBoard& board, std::int64_t now_ms, pb::LedQueue& 
     longest_key = key;
   }
   if (longest_key == 0) return;
+  if (const std::optional<Offset> holder = board.spooled_lines().holder(longest_key)) {
+    const SpoolRun& run = *board.state().runs.from(*holder);
+    store_led_job({.offset = run.head, .time_ms = run.next_due_ms}, now_ms, *into.mutable_blocker());
+    into.mutable_blocker()->set_state(
+        static_cast<std::uint32_t>(run.next_due_ms > now_ms ? JobState::waiting : JobState::ready));
+    return;
+  }
   const auto& ranges = board.jobs().ranges();
   const auto head = std::ranges::find_if(ranges, [&](const auto& range) {
     const OpenJob& job = range.second.job;
@@ -117,6 +124,7 @@ void add_board_figures(const JobBoard& board, const QueueOptions& options, Offse
   Offset lowest = alive == ranges.end() ? state.next : alive->first;
   for (const SpooledLines::Part& part : board.spooled_lines().parts)
     lowest = std::min(lowest, state.runs.from(part.run)->head);
+  for (const auto& [key, run] : board.spooled_lines().holders) lowest = std::min(lowest, state.runs.from(run)->lowest);
   into.set_lowest(lowest.value);
   into.set_runs(state.runs.size());
   into.set_open_jobs(state.jobs.size());

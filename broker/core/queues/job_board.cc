@@ -15,13 +15,12 @@ JobBoard::JobBoard(const QueueState& applied, QueueChanges& changes, JobMemory& 
     last_line_ = std::max(last_line_, range.job.line);
   }
   const RunSet& runs = state_.runs;
-  for (const SpoolRun* run = runs.from(Offset(0)); run != nullptr && runs.blocked_jobs() != 0;
+  for (const SpoolRun* run = runs.from(Offset(0)); run != nullptr && state_.rules.per_key != 0;
        run = runs.from(run->last.next())) {
-    if (run->kind != RunKind::blocked) continue;
-    lines_.parts.insert(SpooledLines::part_of(*run));
-    last_line_ = std::max(last_line_, static_cast<std::uint64_t>(run->last_due_ms));
-    note_if_due(run->key);
+    if (run->key != 0) lines_.add(*run);
+    if (run->kind == RunKind::blocked) last_line_ = std::max(last_line_, static_cast<std::uint64_t>(run->last_due_ms));
   }
+  for (const SpooledLines::Part& part : lines_.parts) note_if_due(part.key);
   // The last leader may have freed a key with its last command.
   for (const auto& [key, line, offset] : index_.blocked)
     if (has_room(key) && (freed_keys_.empty() || freed_keys_.back() != key)) freed_keys_.push_back(key);
@@ -61,8 +60,10 @@ void JobBoard::note_freed_keys(const OffsetRange& range) {
 }
 
 bool JobBoard::has_room(std::uint64_t key) const {
-  const auto ahead = index_.unblocked.find(key);
-  return ahead == index_.unblocked.end() || ahead->second < state_.rules.per_key;
+  const auto open = index_.unblocked.find(key);
+  std::uint64_t ahead = open == index_.unblocked.end() ? 0 : open->second;
+  for (auto run = lines_.holder(key); run; run = lines_.holder(key, *run)) ahead += state_.runs.from(*run)->jobs;
+  return ahead == 0 || ahead < state_.rules.per_key;
 }
 
 std::optional<Offset> JobBoard::first_blocked(std::uint64_t key) const {
@@ -126,12 +127,12 @@ void JobBoard::edit_runs(std::string_view edit) {
   const std::size_t known_keys = freed_keys_.size();
   for (const SpoolRun& run : decode_runs(state_.rules.per_key != 0 ? edit : "").value_or(std::vector<SpoolRun>())) {
     if (const SpoolRun* const old = state_.runs.from(run.last);
-        old != nullptr && old->last == run.last && old->kind == RunKind::blocked) {
-      lines_.parts.erase(SpooledLines::part_of(*old));
+        old != nullptr && old->last == run.last && old->key != 0) {
+      lines_.remove(*old);
       freed_keys_.push_back(old->key);
     }
-    if (run.kind != RunKind::blocked || run.jobs == 0) continue;
-    lines_.parts.insert(SpooledLines::part_of(run));
+    if (run.key == 0 || run.jobs == 0) continue;
+    lines_.add(run);
     freed_keys_.push_back(run.key);
   }
   CHECK(state_.runs.apply(edit).has_value(), "the leader's edit fits its runs");

@@ -44,7 +44,7 @@ struct JobIndex final : OpenJobs::Watcher {
 
   std::set<Offset> fresh;       ///< ready jobs that have not waited
   std::set<DueOrder> due;       ///< the other ready jobs
-  std::set<DueOrder> delayed;   ///< waiting jobs that block no key, so the spool may take them
+  std::set<DueOrder> delayed;   ///< waiting jobs that block no key
   std::set<DueOrder> retrying;  ///< the other waiting jobs
   std::set<DueOrder> dead;      ///< by the time of death
   std::set<std::pair<Nanos, Offset>> lease_ends;

@@ -49,6 +49,8 @@ struct OpenJob {
   Nanos lease_ends{0};                         ///< only at the leader, by its LeaseClock
 
   bool is_spooled() const { return place != kNoPlace; }
+  /// 0: the job is in no line.
+  std::uint64_t key_of_line() const { return line != 0 ? key : 0; }
   std::string_view reason_text() const { return reason ? std::string_view(*reason) : std::string_view(); }
   friend bool operator==(const OpenJob& one, const OpenJob& other);
 };

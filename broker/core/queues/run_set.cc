@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::size_t kRunsOfBlock = 256;
 constexpr std::size_t kRunsOfChunk = 1024;
-constexpr std::uint8_t kAmendedRun = 128;
+constexpr std::uint8_t kHoldingRun = 64, kAmendedRun = 128;
 
 /// The index in the arrays of the sums.
 std::size_t sum_of(RunKind kind) { return kind == RunKind::blocked ? 2 : is_dead(kind) ? 1 : 0; }
@@ -38,8 +38,9 @@ std::string encode_runs(std::span<const SpoolRun> runs) {
     for (const std::int64_t number :
          {run.next_due_ms, run.last_due_ms, run.head.value, run.lowest.value, run.highest.value})
       out.le(number);
-    out.le(static_cast<std::uint8_t>(static_cast<int>(run.kind) + (run.amended ? kAmendedRun : 0)));
-    if (run.kind == RunKind::blocked) out.le(run.key);
+    out.le(static_cast<std::uint8_t>(static_cast<int>(run.kind) + (run.holds_key() ? kHoldingRun : 0) +
+                                     (run.amended ? kAmendedRun : 0)));
+    if (run.kind == RunKind::blocked || run.holds_key()) out.le(run.key);
     if (run.amended) out.le(run.attempts);
   }
   return std::string(as_text(out.span()));
@@ -52,9 +53,9 @@ Result<std::vector<SpoolRun>> decode_runs(std::string_view edit) {
     SpoolRun run{Offset(number()), in.le<std::uint32_t>(), in.le<std::uint32_t>(), number(),
                  number(),         Offset(number()),       Offset(number()),       Offset(number())};
     const auto kind = in.le<std::uint8_t>();
-    run.kind = static_cast<RunKind>(kind % kAmendedRun);
+    run.kind = static_cast<RunKind>(kind % kHoldingRun);
     run.amended = kind >= kAmendedRun;
-    if (run.kind == RunKind::blocked) run.key = in.le<std::uint64_t>();
+    if (run.kind == RunKind::blocked || (kind & kHoldingRun) != 0) run.key = in.le<std::uint64_t>();
     if (run.amended) run.attempts = in.le<std::uint32_t>();
     if (in.failed() || run.kind > RunKind::retrying || run.last.value < std::int64_t{run.jobs} - 1 ||
         run.last.value == INT64_MAX || run.next_due_ms > run.last_due_ms)

@@ -7,8 +7,8 @@
 //
 //   last i64, jobs u32, bytes u32, next due i64, last due i64, head i64, lowest i64, highest i64, kind u8
 //
-// From level 3 on, a blocked run ends with its key (u64). An amended run has 128 added to its kind, and ends with
-// its attempts (u32).
+// From level 3 on, a blocked run ends with its key (u64). So does a run that holds its key, which has 64 added to its kind.
+// An amended run has 128 added to its kind, and ends with its attempts (u32).
 //
 // Invariants: runs do not overlap. No run and no block is empty. Owner: the state of a queue in a partition.
 #pragma once
@@ -52,8 +52,10 @@ struct SpoolRun {
   /// The run's one job went back to its old place on a full disk. Its time and attempts are those of the run.
   bool amended = false;
   std::uint32_t attempts = 0;
-  std::uint64_t key = 0;  ///< of a blocked run
+  std::uint64_t key = 0;  ///< not 0: the jobs are in the line of this key
 
+  /// Level 3: the jobs wait at the front of their line, and block the others.
+  bool holds_key() const { return key != 0 && kind != RunKind::blocked; }
   Offset next() const { return last.plus(1 - std::int64_t{jobs}); }
   DueOrder order() const { return {next_due_ms, head}; }
   /// An estimate, which takes the due times as evenly spread. It is 0 only if no job is due.

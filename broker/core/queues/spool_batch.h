@@ -39,7 +39,7 @@ struct RunEntry {
   DueOrder order;
   Offset place;
   std::uint32_t bytes = 0;
-  std::uint64_t key = 0;  ///< of a blocked job
+  std::uint64_t key = 0;  ///< of a job in its key's line
 };
 /// The entries are not empty, and their places follow each other.
 SpoolRun run_of(std::span<const RunEntry> entries, RunKind kind);
@@ -54,7 +54,7 @@ class RunWriter {
  public:
   /// An upper bound of the size of a batch with only this job.
   static std::size_t most_bytes_of(const SpooledJob& job);
-  /// Only blocked jobs have a `key`.
+  /// Only jobs in a key's line have a `key`.
   void add(const SpooledJob& job, std::uint64_t key = 0);
   /// The approximate size of the batches.
   std::size_t bytes() const;

@@ -60,7 +60,7 @@ void Spool::poke() {
 
 void Spool::press() {
   const JobIndex& index = host_.board().index();
-  if (resting_jobs(index) > 0 || !index.blocked.empty()) parts().mover.press();
+  if (resting_jobs(index) > 0 || has_resting_lines(index)) parts().mover.press();
 }
 
 void Spool::free_below(Offset offset) { parts().mover.free_below(offset); }

@@ -1,4 +1,4 @@
-// SpoolMover's choice of the blocked jobs that leave the memory, so that the leader can read on to the jobs of other keys.
+// SpoolMover's choice of the jobs in keys' lines that leave the memory, so that the leader can read on to other keys.
 #include <algorithm>
 #include <functional>
 #include <vector>
@@ -18,12 +18,14 @@ struct OpenLine {
 };
 
 /// Returns the lines with at least so many open blocked jobs. The longest one is first.
-std::vector<OpenLine> longest_lines(const JobIndex& index, std::size_t least_jobs) {
+/// A single job is worth a run only if the job before it waits in the spool, too.
+std::vector<OpenLine> longest_lines(const JobBoard& board, std::size_t least_jobs) {
+  const JobIndex& index = board.index();
   std::vector<OpenLine> lines;
   for (auto job = index.blocked.begin(); job != index.blocked.end();) {
     OpenLine line{0, std::get<0>(*job)};
     for (; job != index.blocked.end() && std::get<0>(*job) == line.key; ++job) ++line.jobs;
-    if (line.jobs >= least_jobs) lines.push_back(line);
+    if (line.jobs >= least_jobs && (line.jobs > 1 || board.spooled_lines().holder(line.key))) lines.push_back(line);
   }
   std::ranges::sort(lines, std::greater());
   return lines;
@@ -40,17 +42,43 @@ bool SpoolMover::has_crowding_lines() const {
          index.blocked.size() >= long_line_of(site_.options());
 }
 
-MovePlan SpoolMover::plan_lines() {
+bool SpoolMover::has_crowding_retries() const {
   const JobIndex& index = site_.board().index();
-  const bool is_full = pressed_ && site_.host.room() == 0;
-  if (!has_level_ || lines_stay_ || (!is_full && !has_crowding_lines())) return {};
-  // A run with a single job would save too little.
-  std::vector<OpenLine> lines = longest_lines(index, is_full ? 2 : long_line_of(site_.options()));
-  lines_stay_ = lines.empty() ? is_full && !index.blocked.empty() : !has_spare_disk();
-  if (lines.empty() || lines_stay_) return {};
-  lines.resize(std::min({lines.size(), kMostMovedLines, spare_small_runs()}));
-  obstacles_.run_limit = lines.empty() && is_full;
+  return index.memory.used_bytes > index.memory.common_bytes() / 4 * 3 &&
+         index.retrying.size() > site_.context.options.queues.least_open_jobs;
+}
 
+MovePlan SpoolMover::plan_lines() {
+  const bool is_full = pressed_ && site_.host.room() == 0 && has_resting_lines(site_.board().index());
+  const bool moves_blocked = is_full || has_crowding_lines(), moves_holders = is_full || has_crowding_retries();
+  if (!has_level_ || lines_stay_ || (!moves_blocked && !moves_holders)) return {};
+  const std::size_t most_lines = std::min(kMostMovedLines, spare_small_runs());
+  obstacles_.run_limit = most_lines == 0 && is_full;
+  if (most_lines == 0) return {};
+  MovePlan blocked = moves_blocked && has_spare_disk() ? plan_blocked(is_full, most_lines) : MovePlan();
+  MovePlan holders = moves_holders ? plan_holders(most_lines) : MovePlan();
+  lines_stay_ = is_full && blocked.empty() && holders.empty();
+  return std::move(holders.jobs.size() > blocked.jobs.size() ? holders : blocked);
+}
+
+/// The waiting jobs that block their keys. They go by their offsets, so that a move reads few batches.
+MovePlan SpoolMover::plan_holders(std::size_t most_lines) const {
+  const std::set<DueOrder>& retrying = site_.board().index().retrying;
+  const std::int64_t soon = soon_ms();
+  const std::size_t most = std::min(most_lines, most_jobs());
+  MovePlan plan;
+  if (retrying.empty() || retrying.rbegin()->first <= soon) return plan;
+  for (const auto& [first, range] : site_.board().jobs().ranges())
+    if (const OpenJob& job = range.job; job.state == JobState::waiting && job.line != 0 && job.time_ms > soon &&
+                                        !add_range(plan, first, range.to, most))
+      break;
+  return plan;
+}
+
+MovePlan SpoolMover::plan_blocked(bool is_full, std::size_t most_lines) const {
+  const JobIndex& index = site_.board().index();
+  std::vector<OpenLine> lines = longest_lines(site_.board(), is_full ? 1 : long_line_of(site_.options()));
+  lines.resize(std::min(lines.size(), most_lines));
   MovePlan plan;
   const std::size_t most = most_jobs() / 2 + 1;  // the runs need room in the command, too
   for (const OpenLine& line : lines) {

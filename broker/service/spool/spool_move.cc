@@ -35,8 +35,8 @@ class SpoolMove : public std::enable_shared_from_this<SpoolMove> {
       ++moved_.compacted;
       return true;
     }
-    const bool is_lined = plan_.kind == RunKind::blocked;
-    const std::int64_t due_ms = is_lined                            ? static_cast<std::int64_t>(seen.job.line)
+    const bool is_blocked = plan_.kind == RunKind::blocked;
+    const std::int64_t due_ms = is_blocked                          ? static_cast<std::int64_t>(seen.job.line)
                                 : seen.job.state == JobState::ready ? std::min(seen.job.time_ms, site_.now_ms())
                                                                     : seen.job.time_ms;
     SpooledJob job{found.record != nullptr ? *found.record : RecordView(),
@@ -50,9 +50,9 @@ class SpoolMove : public std::enable_shared_from_this<SpoolMove> {
         RunWriter::most_bytes_of(job) > site_.replica().most_batch_bytes())
       moved_.unmovable.push_back(seen.offset);
     else if (plan_.in_place)
-      put_back(job, is_lined ? seen.job.key : 0);
+      put_back(job, seen.job.key_of_line());
     else
-      writer_.add(job, is_lined ? seen.job.key : 0);
+      writer_.add(job, plan_.kind ? seen.job.key_of_line() : 0);
     return writer_.bytes() < plan_.most_bytes;
   }
 
@@ -154,7 +154,7 @@ class SpoolMove : public std::enable_shared_from_this<SpoolMove> {
       for (const SpoolRun* run = runs.from(copied.next()); run != nullptr && run->last <= copied.last;
            run = runs.from(run->last.next()))
         if (was_copied(*run)) edit.push_back(run->removed());
-    const std::size_t most_pieces = kMostPiecesOfRun + (plan_.kind == RunKind::blocked ? kMostMovedLines : 0);
+    const std::size_t most_pieces = kMostPiecesOfRun + (entries.back().key != 0 ? kMostMovedLines : 0);
     const std::size_t most_edits = edit.size() + std::min(most_pieces, edit.size() + plan_.spare_runs);
     for (std::size_t first = 0, end = 1; end <= entries.size(); ++end) {
       if (end < entries.size() && entries[end].place == entries[end - 1].place.next() &&

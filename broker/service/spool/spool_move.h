@@ -9,7 +9,7 @@
 
 namespace sluice::broker {
 
-/// A move has blocked jobs of at most so many keys or runs.
+/// A move has jobs of at most so many lines, or so many runs with keys.
 inline constexpr std::size_t kMostMovedLines = 128;
 
 /// It has either open jobs or runs.
@@ -22,6 +22,9 @@ struct MovePlan {
   bool in_place = false;       ///< nothing is appended: each job becomes an amended run at the place that it has
 
   bool empty() const { return jobs.empty() && runs.empty(); }
+  bool needs_level() const {
+    return kind >= RunKind::blocked || in_place || (kind && !jobs.empty() && jobs.front().job.line != 0);
+  }
 };
 
 struct Moved {

@@ -20,7 +20,7 @@ void SpoolMover::poke() {
 void SpoolMover::press() {
   pressed_ = true;
   const JobIndex& index = site_.board().index();
-  if (resting_jobs(index) > staying_jobs_ || (!index.blocked.empty() && !lines_stay_)) ask_for_turn();
+  if (resting_jobs(index) > staying_jobs_ || (has_resting_lines(index) && !lines_stay_)) ask_for_turn();
 }
 
 void SpoolMover::make_room(bool for_due_jobs) {
@@ -55,8 +55,9 @@ void SpoolMover::tick() {
   lines_stay_ = false;
   if (index.places.empty()) placed_jobs_ = placed_bytes_ = 0;
   const Partition* const spool = site_.spool();
-  if (std::exchange(rests_, false) || pressed_ || has_crowding_lines() || free_below_ > Offset(0) ||
-      resting_jobs(index) >= site_.options().move_at_jobs || site_.context.clock.steady() < site_.share.joins_until ||
+  if (std::exchange(rests_, false) || pressed_ || has_crowding_lines() || has_crowding_retries() ||
+      free_below_ > Offset(0) || resting_jobs(index) >= site_.options().move_at_jobs ||
+      site_.context.clock.steady() < site_.share.joins_until ||
       (spool != nullptr && is_mostly_garbage(spool->size_bytes())) || !plan_rescue().empty())
     ask_for_turn();
 }
@@ -81,7 +82,7 @@ void SpoolMover::take_turn() {
     obstacles_.error.reset();
     return end_turn();
   }
-  if ((plan.kind >= RunKind::blocked || plan.in_place) && !has_formats(site_.context, kSpoolFormats))
+  if (plan.needs_level() && !has_formats(site_.context, kSpoolFormats))
     return allow_formats(site_.context, kSpoolFormats, Errc::unsupported, kNewRuns,
                          site_.guarded([this](const Result<void>& allowed) {
                            if (allowed) return take_turn();

@@ -2,7 +2,7 @@
 //
 // Open jobs move when many are waiting or dead, when they fill a limit, and when retention comes near. The oldest jobs of the
 // spool move again when it is mostly garbage. Small runs are joined at the limit of runs.
-// Blocked jobs move only when the memory runs short, because most lines are short or soon gone.
+// The jobs in keys' lines move only when the memory runs short, because most lines are short or soon gone.
 // Owner: Spool. Thread safety: the shard's thread.
 #pragma once
 
@@ -15,6 +15,8 @@ namespace sluice::broker {
 
 /// The open jobs that are dead, or wait without blocking a key.
 inline std::uint64_t resting_jobs(const JobIndex& index) { return index.delayed_jobs + index.count(JobState::dead); }
+/// Whether open jobs are blocked, or wait while they block their keys.
+inline bool has_resting_lines(const JobIndex& index) { return !index.blocked.empty() || !index.retrying.empty(); }
 
 class SpoolMover {
  public:
@@ -71,14 +73,17 @@ class SpoolMover {
 
   // ---- spool_line_plans.cc ----
   MovePlan plan_lines();
+  MovePlan plan_blocked(bool is_full, std::size_t most_lines) const;
+  MovePlan plan_holders(std::size_t most_lines) const;
   bool has_crowding_lines() const;
+  bool has_crowding_retries() const;
 
   SpoolSite& site_;
   SpoolTurns::Ticket ticket_;
   bool busy_ = false, has_turn_ = false, rests_ = false, pressed_ = false;
   bool due_jobs_wait_ = false;
   bool stuck_ = false;         ///< the last turn was pressed, and has moved nothing
-  bool lines_stay_ = false;    ///< no blocked job could move. The next tick ends that
+  bool lines_stay_ = false;    ///< no job of a line could move. The next tick ends that
   bool has_level_ = false;     ///< at the last turn: the plans may use all kinds of runs
   bool cleans_first_ = false;  ///< cleaning and new jobs take turns
   Offset free_below_{0};

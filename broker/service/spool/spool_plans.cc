@@ -29,7 +29,7 @@ RunKind kind_of_copy(const SpoolRun& run) { return run.kind == RunKind::redriven
 /// Adds a run if it fits the others. The plan's `most_bytes` are their sum.
 void add_run_to(MovePlan& plan, const SpoolRun& run, std::size_t move_bytes) {
   if (!plan.empty() && (plan.kind != kind_of_copy(run) || plan.most_bytes + run.bytes > move_bytes ||
-                        plan.runs.size() == (run.kind == RunKind::blocked ? kMostMovedLines : kMostMovedRuns)))
+                        plan.runs.size() >= (run.key != 0 ? kMostMovedLines : kMostMovedRuns)))
     return;
   plan.kind = kind_of_copy(run);
   plan.most_bytes += run.bytes;
@@ -143,11 +143,12 @@ MovePlan SpoolMover::plan_return() const {
     soon = std::min(soon, site_.state().runs.first_due().value_or(soon));
   for (const auto& [place, offset] : site_.board().index().places) {
     const OpenJob& job = *site_.board().jobs().find(offset);
-    const bool waits = job.state == JobState::waiting && job.line == 0 && DueOrder(job.time_ms, offset) > soon;
-    const bool is_in_the_way = job.state == JobState::blocked && due_jobs_wait_ && has_level_ &&
-                               (plan.empty() || plan.jobs.front().job.key == job.key);
-    if ((waits || is_in_the_way || job.state == JobState::dead) && !add_range(plan, offset, offset.next(), most_jobs()))
-      break;
+    if (job.line != 0 && (!due_jobs_wait_ || !has_level_)) continue;
+    // Each key needs a run of its own.
+    if (!plan.empty() && plan.jobs.front().job.key_of_line() != job.key_of_line()) continue;
+    const bool rests = job.state == JobState::dead || job.state == JobState::blocked ||
+                       (job.state == JobState::waiting && DueOrder(job.time_ms, offset) > soon);
+    if (rests && !add_range(plan, offset, offset.next(), most_jobs())) break;
   }
   return plan;
 }

@@ -45,6 +45,37 @@ TEST_F(SpooledKeys, LinesKeepTheirOrderThroughRestarts) {
   EXPECT_EQ(figures().spool_bytes(), 0U);
 }
 
+TEST_F(SpooledKeys, OtherKeysPassManyFailingOnes) {
+  options.queues.most_open_jobs = 60;
+  key_of = [](std::int64_t job) { return std::to_string(job < 900 ? job % 300 : job); };
+  begin({.backoff = {1h}, .per_key = 1});
+  publish_delayed(600, 0s);
+  ASSERT_EQ(work_for(20s, JobOutcome::retry), offsets(0, 300));
+  checkpoint();
+  restart();
+  publish_delayed(310, 0s);
+  EXPECT_EQ(work_for(20s), offsets(900, 910));
+  EXPECT_EQ(jobs(), "300 waiting, 600 blocked");
+  EXPECT_TRUE(figures().has_blocker());
+  EXPECT_EQ(figures().lowest(), 0);
+  skip(2h);
+  expect_in_order(work_for(30s), 900, 300);
+  EXPECT_EQ(figures().spool_bytes(), 0U);
+}
+
+TEST_F(SpooledKeys, ARetryInTheSpoolHoldsItsKeyThroughARedriveButNoPurge) {
+  block(200, 100);
+  run(5s);
+  ASSERT_EQ(applied().jobs.find(Offset(1)), nullptr);
+  EXPECT_EQ(std::pair(look_up(1).state, look_up(1).attempts), std::pair(JobState::waiting, 1U));
+  EXPECT_EQ(purge({all, Offset(0)}), "1");
+  EXPECT_EQ(work_for(2s), offsets(100, 101));
+  EXPECT_EQ(redrive({waiting, Offset(1)}), "1");
+  EXPECT_EQ(work_for(2s), (Offsets{1, 101}));
+  EXPECT_EQ(redrive({retries}), "98");
+  EXPECT_EQ(sorted(work_for(20s, JobOutcome::retry)), offsets(2, 100));
+}
+
 /// `sluice work --until-empty` and scalers would stop otherwise.
 TEST_F(SpooledKeys, AJobThatMayRunCountsAsReadyInItsRun) {
   block(200);

@@ -137,7 +137,7 @@ class ManyWorkers(QueueBounds):
 
 
 class ManyOpenJobs(QueueBounds):
-    """The first jobs of a key never leave the memory, and each one is a range of its own."""
+    """Each job with a key is a range of its own. Running ones fill the memory, and the others move to the spool."""
     budget_mib = 64
     jobs_mib = scaled(128, 2)
     settings = {} if FULL else {"queues.memory_bytes": f"{jobs_mib}MiB"}
@@ -147,7 +147,7 @@ class ManyOpenJobs(QueueBounds):
         return wait_until(lambda: [queue.jobs for queue in self.listed() if not queue.incomplete], "all leaders answer")[0]
 
     def fill(self, jobs_a_key, reason=None):
-        """Takes jobs until the memory is full. With a reason they are retried, and otherwise they keep running."""
+        """With a reason, the first job of each key fails. Otherwise the jobs keep running, until the memory is full."""
         self.topic_id = self.client.ask("CREATE_TOPIC", name="jobs", partitions=len(self.partitions))[0].topic.topic_id
         for first in range(0, self.jobs_mib * 250, 500):
             records = b"".join(record(b"job", nth, b"%d" % ((first + nth) // jobs_a_key)) for nth in range(500))
@@ -159,19 +159,25 @@ class ManyOpenJobs(QueueBounds):
         self.client.ask("EDIT_QUEUE", queue=b"q", create=True, attach=[b"jobs"], changes=[{"name": name, "value": rules[name]} for name in rules])
         [session] = self.open_sessions(*self.enlist("q"), [0])
 
-        def is_full():
+        def has_taken_all():
             while parts := self.client.ask("TAKE", session=session, most_jobs=scaled(500, 50))[0].parts:
                 leases = [{"topic_id": self.topic_id, "partition": part.partition, "offset": offset, "term": job.term, "serial": job.serial}
                           for part in parts for job in part.ranges for offset in range(getattr(job, "from"), job.to)]
                 if reason is not None:
                     self.client.ask("SETTLE", session=session, outcomes=[{"job": lease, "kind": RETRY, "reason": reason} for lease in leases])
+            if reason is not None:
+                return self.counted().ready == 0
             return any(b"queues.memory_bytes" in cause.advice for cause in self.client.ask("DESCRIBE_QUEUE", queue=b"q")[0].causes)
-        wait_until(is_full, "the open jobs fill their memory")
+        wait_until(has_taken_all, "no further job can run", scaled(600, 60))
         self.serve("during")
         jobs = self.counted()
         open_jobs = jobs.running + jobs.waiting + jobs.blocked
         without_reserve = self.jobs_mib * MIB * 3 / 4
-        self.assertTrue(330 < without_reserve / open_jobs < 1200, f"the bytes for each of {open_jobs} jobs")
+        if reason is None:
+            self.assertTrue(330 < without_reserve / open_jobs < 1200, f"the bytes for each of {open_jobs} jobs")
+        else:
+            self.assertEqual((open_jobs, jobs.waiting), (self.jobs_mib * 250 * len(self.partitions), open_jobs // jobs_a_key))
+            self.budget_mib += open_jobs * 140 // MIB  # for their runs
         peak, told = self.watch.stop(), [witness.end() for witness in self.witnesses]
         self.node.kill()
         self.node.start()
