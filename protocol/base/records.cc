@@ -120,6 +120,7 @@ base::Result<void> RecordStream::unpack(std::size_t bytes) {
     buffer_.erase(buffer_.begin(), buffer_.end() - std::ssize(rest_));
     const auto piece = pieces_->next();
     if (!piece) return fail(piece.error());
+    if (bytes > 2 * buffer_.capacity()) buffer_.reserve(bytes + bytes / 8);  // doubling would copy a large record
     buffer_.insert(buffer_.end(), piece->begin(), piece->end());
     rest_ = buffer_;
     if (piece->empty()) pieces_.reset();

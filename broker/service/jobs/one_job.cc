@@ -64,6 +64,7 @@ void found_in_run(const JobsStepPtr& step, const SpoolPage& page, const SpooledJ
     step->show(job, run, step->question.look_up().with_record());
     return finish_when_applied(step);
   }
+  step->site.note_size(job.place, job.bytes);
   OpenJob open = step->site.opened(job, run);
   open.state = step->state_of(job, run);
   change_one_job(step, open, edit_without(run, {page.find(run.next()), run.jobs}, job.place));

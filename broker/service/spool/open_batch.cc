@@ -12,16 +12,27 @@ namespace {
 constexpr std::size_t kLargePartBytes = 4U << 20;
 constexpr std::size_t kMostJobHeaders = SplitBatch::kMostBytes / sizeof(RecordHeader);
 
-/// Returns the first records from `from` on as an uncompressed batch. The first part also checks the rest.
-Result<SharedBytes> part_of_large_batch(const SharedBytes& batch, const BatchHeader& header, Offset from,
-                                        LoneValue lone) {
+struct LargeBatchPart {
+  SharedBytes records;      ///< an uncompressed batch
+  SharedBytes packed = {};  ///< see SplitBatch::stand_for()
+};
+
+SharedBytes build_part_at(BatchBuilder& builder, Offset base, LeaderEpoch epoch) {
+  std::vector<std::byte> bytes = builder.build();
+  stamp_batch(bytes, base, epoch);
+  return SharedBytes::take(std::move(bytes));
+}
+
+/// Returns the first records from `from` on. The first part also checks the rest.
+Result<LargeBatchPart> part_of_large_batch(const SharedBytes& batch, const BatchHeader& header, Offset from,
+                                           LoneValue lone) {
   const bool has_values = lone == LoneValue::kept || header.last_offset_delta != 0;
   std::optional<RecordStream> stream(std::in_place, batch, header);
-  BatchBuilder part({});
+  BatchBuilder part({}), packed({.codec = header.codec()});
   Offset end = std::min(header.next_offset(), from.plus(kMostFillerOffsets / 2));
   for (RecordView record;;) {
     // The next record may be large, too.
-    if (from > header.base_offset && part.uncompressed_bytes() >= kLargePartBytes) {
+    if (from > header.base_offset && part.uncompressed_bytes() + packed.uncompressed_bytes() >= kLargePartBytes) {
       end = from.plus(part.offsets());
       break;
     }
@@ -31,7 +42,10 @@ Result<SharedBytes> part_of_large_batch(const SharedBytes& batch, const BatchHea
     if (stream->unpacked_bytes() > kMostJobBatchBytes)
       return fail(Errc::too_large, fmt::format("it unpacks to more than {} MiB", kMostJobBatchBytes >> 20));
     if (record.offset < from) continue;
-    if (part.uncompressed_bytes() + static_cast<std::size_t>(part.count()) * sizeof(RecordView) >= kLargePartBytes)
+    const bool packs =
+        lone == LoneValue::dropped && has_values && record.value && record.value->size() >= kLargePartBytes;
+    if (part.uncompressed_bytes() + static_cast<std::size_t>(part.count()) * sizeof(RecordView) >= kLargePartBytes ||
+        (packs && part.count() > 0))
       end = std::min(end, record.offset);
     if (record.offset >= end && from > header.base_offset) break;
     if (std::cmp_greater(record.header_count, kMostJobHeaders))
@@ -40,14 +54,16 @@ Result<SharedBytes> part_of_large_batch(const SharedBytes& batch, const BatchHea
     if (!headers) return fail(headers.error());
     if (record.offset >= end) continue;
     part.skip(record.offset.value - from.value - part.offsets());
-    part.add(record.timestamp_ms, record.key, has_values ? record.value : std::nullopt, *headers);
+    part.add(record.timestamp_ms, record.key, has_values && !packs ? record.value : std::nullopt, *headers);
+    if (!packs) continue;
+    packed.add(record.timestamp_ms, record.key, record.value, *headers);
+    end = record.offset.next();
   }
   stream.reset();  // build() makes another copy
-  if (part.count() == 0) return SharedBytes::copy_of(encode_filler(from, end, header.leader_epoch));
+  if (part.count() == 0) return LargeBatchPart{SharedBytes::copy_of(encode_filler(from, end, header.leader_epoch))};
   part.skip(end.value - from.value - part.offsets());
-  std::vector<std::byte> bytes = part.build();
-  stamp_batch(bytes, from, header.leader_epoch);
-  return SharedBytes::take(std::move(bytes));
+  return LargeBatchPart{build_part_at(part, from, header.leader_epoch),
+                        packed.count() == 0 ? SharedBytes() : build_part_at(packed, end.plus(-1), header.leader_epoch)};
 }
 
 Result<OpenedBatch> open_large_batch(const SharedBytes& batch, Offset from, LoneValue lone) {
@@ -58,8 +74,9 @@ Result<OpenedBatch> open_large_batch(const SharedBytes& batch, Offset from, Lone
     return fail(fmt::format("the batch with the offsets {} to {} can't be read", header->base_offset.value,
                             header->last_offset().value),
                 part.error());
-  auto split = SplitBatch::open(std::move(*part), SIZE_MAX);
+  auto split = SplitBatch::open(std::move(part->records), SIZE_MAX);
   CHECK(split.has_value(), "a batch that was built here can be read");
+  split->stand_for(std::move(part->packed));
   return std::make_shared<const SplitBatch>(std::move(*split));
 }
 

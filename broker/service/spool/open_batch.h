@@ -15,7 +15,8 @@ inline constexpr std::uint64_t kMostJobBatchBytes = 256U << 20;
 
 using OpenedBatch = std::shared_ptr<const SplitBatch>;
 
-/// A large batch with a single record goes to its worker as it is stored. So its value need not stay in memory.
+/// A large batch with a single record goes to its worker as it is stored. A large record among others is compressed again,
+/// as a part of its own. So these values need not stay in memory.
 enum class LoneValue : std::uint8_t { kept, dropped };
 
 /// The result has all records from `from` up to its end(), which lies behind `from`. The end() of a large batch's part is

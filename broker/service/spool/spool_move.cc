@@ -141,6 +141,7 @@ class SpoolMove : public std::enable_shared_from_this<SpoolMove> {
     for (const RunEntry& entry : entries) {
       OpenJob job = *site_.board().jobs().find(entry.order.second);
       job.place = entry.place;
+      site_.note_size(entry.place, entry.bytes);
       site_.board().put(range_of(entry.order.second), std::move(job));
       site_.may_end_command();
     }

@@ -66,6 +66,11 @@ void SpoolOpener::poke() {
 void SpoolOpener::tick() {
   rests_ = false;
   if (!site_.state().runs.first_due() && !has_due_keys()) error_.reset();
+  const auto& open = site_.board().index().places;
+  std::erase_if(site_.large_places, [&open](Offset place) {
+    const auto job = open.lower_bound({place, Offset(0)});
+    return job == open.end() || job->first != place;
+  });
   age_cache();
 }
 
@@ -158,6 +163,7 @@ void SpoolOpener::end_round() {
 // ---- The records of open jobs ----
 
 void SpoolOpener::cache(const SpooledJob& job) {
+  site_.note_size(job.place, job.bytes);
   if (site_.share.cached_bytes + job.bytes > kSpoolCacheBytes) return;
   const auto [entry, is_new] = cached_.front().emplace(job.place, site_.batch_of(job.record, job.epoch));
   if (is_new) site_.share.cached_bytes += cached_size_of(entry->second);

@@ -59,11 +59,18 @@ struct PagesReading {
   std::optional<Error> error = {};
 };
 
-/// The first page goes alone, because it shows whether the jobs are large.
+/// Only a large job makes a run much larger than a move.
+bool may_be_large_at(const SpoolSite& site, Offset place) {
+  const SpoolRun* const run = site.state().runs.at(place);
+  return run != nullptr ? run->bytes > 2 * site.options().move_bytes : site.large_places.contains(place);
+}
+
+/// The first page goes alone, because it shows the usual size. A page that may be large waits for those before it.
 void read_more_pages(const std::shared_ptr<PagesReading>& all) {
   while (all->under_way < (all->bytes == 0 ? 1 : kPagesAtOnce) && all->pages.size() < all->ranges.size() &&
          all->bytes < kMostPagesBytes && !all->error) {
     const std::size_t nth = all->pages.size();
+    if (all->under_way != 0 && may_be_large_at(all->site, all->ranges[nth].first)) return;
     all->pages.emplace_back();
     ++all->under_way;
     read_page(all->site, all->ranges[nth], [all, nth](Result<SpoolPage> page) {

@@ -6,6 +6,12 @@
 
 namespace sluice::broker {
 
+SpoolSite::SpoolSite(ServiceContext& of_shard, SpoolHost& leader, SpoolShare& limits)
+    : context(of_shard), host(leader), share(limits) {
+  // The last leader has left no sizes.
+  for (const auto& [place, job] : board().index().places) large_places.insert(large_places.end(), place);
+}
+
 SpoolSite::~SpoolSite() {
   share.requests -= requests_.size();
   if (context.ended) return;
@@ -51,6 +57,10 @@ SharedBytes SpoolSite::batch_of(const RecordView& record, LeaderEpoch epoch) con
   stamp_batch(bytes, record.offset, epoch);
   if (partition().settings().log_append_time) stamp_append_time(bytes, record.timestamp_ms);
   return SharedBytes::take(std::move(bytes));
+}
+
+void SpoolSite::note_size(Offset place, std::size_t bytes) {
+  if (bytes > options().move_bytes) large_places.insert(place);
 }
 
 void SpoolSite::defer(UniqueFunction<void()> then) {

@@ -7,6 +7,7 @@
 #include <list>
 #include <memory>
 #include <optional>
+#include <set>
 
 #include "broker/core/queues/spool_batch.h"
 #include "broker/core/queues/spool_options.h"
@@ -19,8 +20,7 @@ namespace sluice::broker {
 
 class SpoolSite {
  public:
-  SpoolSite(ServiceContext& of_shard, SpoolHost& leader, SpoolShare& limits)
-      : context(of_shard), host(leader), share(limits) {}
+  SpoolSite(ServiceContext& of_shard, SpoolHost& leader, SpoolShare& limits);
   ~SpoolSite();
   SpoolSite(const SpoolSite&) = delete;
   SpoolSite& operator=(const SpoolSite&) = delete;
@@ -41,6 +41,8 @@ class SpoolSite {
   OpenJob opened(const SpooledJob& job, const SpoolRun& run) const;
   /// Returns an uncompressed batch with only this record, at its offset.
   SharedBytes batch_of(const RecordView& record, LeaderEpoch epoch) const;
+  /// Call it when an open job gets a place.
+  void note_size(Offset place, std::size_t bytes);
 
   /// The result does nothing after the leader's end.
   template <class Then>
@@ -64,6 +66,7 @@ class SpoolSite {
   SpoolHost& host;
   SpoolShare& share;
   std::optional<Offset> move_begins_at;  ///< the spool's start must not pass a move under way
+  std::set<Offset> large_places;         ///< of the open jobs that may be larger than a move
   unsigned walks = 0;  ///< of operators over all jobs. Meanwhile no job enters or leaves a run, so they miss none
 
  private:

@@ -33,6 +33,7 @@ const RecordView* SplitBatch::find(Offset offset) const {
 std::optional<SplitBatch::Piece> SplitBatch::cut(const OffsetRange& range, std::int64_t most) const {
   auto next = std::ranges::lower_bound(records_, range.from, {}, &RecordView::offset);
   if (next == records_.end() || next->offset >= range.to || most <= 0) return std::nullopt;
+  if (!packed_.empty()) return Piece{packed_, {next->offset, next->offset.next()}};
   BatchBuilder piece({});
   const Offset first = next->offset;
   for (; next != records_.end() && next->offset < range.to; ++next) {

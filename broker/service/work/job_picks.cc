@@ -49,7 +49,7 @@ OffsetRange JobPicks::add(const JobBatch& batch, OffsetRange wanted, std::uint32
   const SplitBatch& split = *batch.part.records;
   const RecordView* const end = std::to_address(split.records().end());
   OffsetRange picked{wanted.from, wanted.from};
-  std::size_t bytes = kBatchHeaderSize;
+  std::size_t bytes = kBatchHeaderSize + split.packed_bytes();
   for (const RecordView* record = split.find(wanted.from);
        record != end && record->offset == picked.to && picked.to < wanted.to; ++record) {
     bytes += bytes_in_piece(*record);

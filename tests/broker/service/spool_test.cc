@@ -1,4 +1,7 @@
+#include "broker/service/spool/spool.h"
+
 #include "broker/service/spool/spool_host.h"
+#include "broker/service/spool/spool_reads.h"
 #include "tests/broker/service/spool_machine.h"
 
 namespace sluice::broker {
@@ -384,6 +387,19 @@ TEST_F(QueueSpool, OneQueueGetsThreeQuartersOfAMillionRuns) {
   EXPECT_TRUE(figures().at_run_limit());
   EXPECT_EQ(work_for(6s), offsets(20, 40));
   EXPECT_EQ(figures().open_jobs(), 0U);
+}
+
+TEST_F(QueueSpool, AReadExceedsItsSizeByOneLargeJobAtMost) {
+  options.queues.spool.move_at_jobs = 1;
+  value_bytes = 30'000;
+  begin();
+  publish_delayed(90, 1h);
+  run(5s);
+  std::vector<PageRange> ranges;
+  for (const std::int64_t place : offsets(0, 90)) ranges.push_back({Offset(place), Offset(place)});
+  SpoolSite& site = work().find(kGroup, partition(), kQueue)->spool->site();
+  const auto pages = answer_to<Result<std::vector<SpoolPage>>>([&](auto done) { read_pages(site, ranges, done); });
+  EXPECT_EQ(pages.value().size(), (2U << 20) / value_bytes + 1);
 }
 
 TEST_F(QueueSpool, AJobThatFitsNoEntryStaysOpen) {

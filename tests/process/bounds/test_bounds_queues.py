@@ -200,18 +200,28 @@ class ManyOpenJobs(QueueBounds):
 
 class LargeJobs(BrokerTest):
     def test_jobs_that_unpack_to_30_mb(self):
+        self.take_all(1)
+
+    def test_batches_with_two_such_jobs(self):
+        self.take_all(2)
+
+    def take_all(self, jobs_a_batch):
         jobs, partitions = scaled(16, 8), range(4)
         node = self.broker(settings={"memory.budget_bytes": "64MiB"})
         client = self.enterContext(NativeClient(node.native_port, timeout_s=120))
         topic_id = client.ask("CREATE_TOPIC", name="jobs", partitions=len(partitions))[0].topic.topic_id
-        batch = record_batch([], codec=1, records=gzip.compress(record(bytes(30_000_000), 0)), count=1)
-        for nth in range(jobs):
+        records = [record(bytes(30_000_000), nth) for nth in range(jobs_a_batch)]
+        batch = record_batch([], codec=1, records=gzip.compress(b"".join(records)), count=jobs_a_batch)
+        for nth in range(jobs // jobs_a_batch):
             client.publish("jobs", batch, nth % len(partitions))
         queue_id = client.ask("ENLIST", queue="q", topics=["jobs"], create=True)[0].queue_id
         client.ask("WORK", queue="q", queue_id=queue_id, worker=1, generation=1, topics=[{"topic_id": topic_id, "partitions": partitions}])
         session = client.last_id
         for _ in range(jobs):
             payload = wait_until(lambda: client.ask("TAKE", session=session, most_jobs=1)[1], "a job comes")
-            self.assertEqual(payload[16:], batch[16:])
-        print(f"bounds  test_jobs_that_unpack_to_30_mb: {jobs} jobs; peak {node.peak_rss_bytes() / MIB:.0f} MiB", flush=True)
+            if jobs_a_batch == 1:
+                self.assertEqual(payload[16:], batch[16:])
+            else:
+                self.assertTrue(gzip.decompress(payload[61:]) == records[0], "the job has a batch of its own")
+        print(f"bounds  {self._testMethodName}: {jobs} jobs; peak {node.peak_rss_bytes() / MIB:.0f} MiB", flush=True)
         self.assertLessEqual(node.peak_rss_bytes(), 160 * MIB)
