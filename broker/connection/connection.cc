@@ -276,28 +276,17 @@ bool Connection::next_to_start() {
 bool Connection::next_frame() {
   if (waiting_) return true;
   if (reading_) return false;
-  if (large_frame_left_ > 0) return next_of_large_frame();
-  Result<std::optional<SharedBytes>> frame = frames_.next();
+  Result<std::optional<SharedBytes>> frame = in_large_frame_ ? next_of_large_frame(frames_) : frames_.next();
+  if (!frame && !in_large_frame_ && frame.error().code == Errc::too_large) {
+    in_large_frame_ = begin_large_frame(frames_.pass_length());
+    if (in_large_frame_) frame = next_of_large_frame(frames_);
+  }
   if (!frame) {
-    if (frame.error().code == Errc::too_large) large_frame_left_ = begin_large_frame(frames_.pass_length());
-    if (large_frame_left_ > 0) return next_of_large_frame();
     frame_broken(frame.error());
     return false;
   }
   if (*frame) frame_since_.reset();
   waiting_ = std::move(*frame);
-  return waiting_.has_value();
-}
-
-bool Connection::next_of_large_frame() {
-  const SharedBytes piece = frames_.take(large_frame_left_);
-  large_frame_left_ -= piece.size();
-  auto instead = take_large_frame(piece, large_frame_left_ == 0);
-  if (!instead) {
-    frame_broken(instead.error());
-    return false;
-  }
-  waiting_ = std::move(*instead);
   return waiting_.has_value();
 }
 

@@ -113,13 +113,13 @@ class Connection : public ConnectionMemory::Account, public std::enable_shared_f
   virtual bool may_start(const SharedBytes& frame) = 0;
   virtual void start_frame(SharedBytes frame) = 0;
   /// Begins a frame that is larger than the limit. `field` is the frame's length field.
-  /// Returns how many bytes of the frame the protocol takes in pieces nevertheless; 0: none.
-  virtual std::size_t begin_large_frame(const std::byte* /*field*/) { return 0; }
-  /// Takes the next piece of that frame. With the last piece, it returns a frame to
-  /// start in its place. Errors: the protocol can't take the frame in pieces either.
-  virtual Result<std::optional<SharedBytes>> take_large_frame(ByteSpan /*piece*/, bool /*last*/) {
-    return std::nullopt;
-  }
+  /// Returns whether the protocol takes the frame in pieces nevertheless.
+  virtual bool begin_large_frame(const std::byte* /*field*/) { return false; }
+  /// Returns the next piece of that frame, which is started like a frame; none if more bytes are needed.
+  /// Errors: the protocol can't take the frame in pieces either.
+  virtual Result<std::optional<SharedBytes>> next_of_large_frame(FrameReader& /*frames*/) { return std::nullopt; }
+  /// The protocol calls this when it starts the last piece.
+  void end_large_frame() { in_large_frame_ = false; }
   /// Called if the received bytes are no frame, or a frame that is too large. Closes the connection.
   virtual void frame_broken(const Error& error) { refuse(error.message); }
   /// Copies waiting output out of shared buffers.
@@ -186,7 +186,6 @@ class Connection : public ConnectionMemory::Account, public std::enable_shared_f
  private:
   void advance();
   bool next_frame();
-  bool next_of_large_frame();
   bool next_to_start();
   void write();
   void on_written(const Result<void>& outcome);
@@ -211,7 +210,7 @@ class Connection : public ConnectionMemory::Account, public std::enable_shared_f
   const std::uint64_t number_ = stats_.connections_opened;
   ConnectionTraffic traffic_{clock_.steady()};
   std::optional<SharedBytes> waiting_;  // a whole frame that may not start yet
-  std::size_t large_frame_left_ = 0;    // of a frame that is taken in pieces
+  bool in_large_frame_ = false;
 
   std::size_t output_bytes_ = 0;    // produced and not written
   std::size_t expected_bytes_ = 0;  // of output that is being made elsewhere

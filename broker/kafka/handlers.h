@@ -46,7 +46,5 @@ TransactionWriter transaction_writer_of(const auto& request, const KafkaCall& ca
 #define SLUICE_ROW(name, ...) void handle_##name(CallPtr call);
 SLUICE_KAFKA_APIS(SLUICE_ROW)
 #undef SLUICE_ROW
-/// Handles a Produce request that was larger than the limit, without its records.
-void handle_large_produce(CallPtr call);
 
 }  // namespace sluice::broker

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "broker/kafka/handlers.h"
+#include "broker/kafka/large_request.h"
 #include "broker/kafka/long_requests.h"
 #include "broker/kafka/share/share_sessions.h"
 #include "protocol/base/log.h"
@@ -86,7 +87,8 @@ bool KafkaSession::may_start(const SharedBytes& frame) {
   if (offloaded_ || changes_under_way_ > 0) return false;
   if (sasl_ && (sasl_->failed || sasl_->awaits_key)) return false;
   if (sasl_ && sasl_->bare) return true;
-  const kafka::ApiInfo& api = info_of(frame);
+  if (large_ && large_->reader.has_ended() && appends_under_way_ > 0) return false;
+  const kafka::ApiInfo& api = large_ ? info_of(kafka::ApiKey::produce) : info_of(frame);
   const bool reads_records = api.reply == kafka::ReplySize::records;
   // A new connection waits for its user's debt, too. The frame does not wait while others need its memory.
   if (caller_ && caller_->login.budget && (reads_records || api.request == kafka::RequestBody::batches) &&
@@ -107,25 +109,26 @@ bool KafkaSession::may_start(const SharedBytes& frame) {
   return more <= ConnectionMemory::kSmallBuffer || memory().may_grow(*this, more, false);
 }
 
-/// The records are dropped as they come, and the reply refuses their partitions (LargeProduce).
 /// A length above the largest that Kafka's clients can be set to send is no request.
-std::size_t KafkaSession::begin_large_frame(const std::byte* field) {
+bool KafkaSession::begin_large_frame(const std::byte* field) {
   const auto size = load_be<std::uint32_t>(field);
-  if (size > kMostLargeFrame || awaits_login() || (sasl_ && sasl_->bare)) return 0;
+  if (size > kMostLargeFrame || awaits_login() || (sasl_ && sasl_->bare)) return false;
   const auto refused = kafka::frame_length(field, context_->settings.max_request_bytes);
-  large_frame_error_ = refused ? "" : refused.error().message;
-  large_frame_.emplace();
-  return size;
+  large_ = std::make_shared<LargeRequest>(LargeRequest{kafka::LargeProduce(size, context_->settings.max_request_bytes),
+                                                       refused ? "" : refused.error().message});
+  return true;
 }
 
-Result<std::optional<SharedBytes>> KafkaSession::take_large_frame(ByteSpan piece, bool last) {
-  if (!large_frame_->take(piece)) return fail(Errc::too_large, large_frame_error_);
-  if (!last) return std::nullopt;
-  return SharedBytes::take(large_frame_->without_records());
+Result<std::optional<SharedBytes>> KafkaSession::next_of_large_frame(FrameReader& frames) {
+  auto piece = large_->reader.next(frames);
+  if (!piece) return fail(Errc::too_large, large_->refusal);
+  return piece;
 }
 
 void KafkaSession::start_frame(SharedBytes frame) {
   if (sasl_ && sasl_->bare) return with_key_for(as_text(frame), [this, frame] { take_bare_message(frame); });
+  SharedBytes batch;
+  if (large_ && !large_->reader.has_ended()) batch = std::exchange(frame, large_->reader.request_of_batch());
   const Result<kafka::Request> request = kafka::parse_request(frame);
   if (!request) return Connection::refuse(name_of(frame) + ": " + request.error().message);
   const kafka::RequestHeader& header = request->header;
@@ -140,19 +143,22 @@ void KafkaSession::start_frame(SharedBytes frame) {
   const kafka::ApiInfo& api = info_of(header.api_key);
   slot.api = header.api_key;
   slot.effect = api.effect;
-  slot.request_bytes = frame.size();
+  slot.request_bytes = frame.size() + batch.size();
   slot.fetch = api.reply == kafka::ReplySize::records;
   bytes_in_progress_ += slot.request_bytes;
   fetches_in_progress_ += slot.fetch ? 1 : 0;
   appends_under_way_ += slot.effect == kafka::Effect::appends ? 1 : 0;
   changes_under_way_ += slot.effect == kafka::Effect::changes ? 1 : 0;
-  auto charge = memory().charge(*this, cost_of(api, frame.size()));
+  auto charge = memory().charge(*this, cost_of(api, slot.request_bytes));
   auto call =
       std::make_unique<KafkaCall>(shared(), sequence, context_, caller_, std::move(frame), *request, std::move(charge),
                                   slot.fetch ? standing() : ConnectionMemory::Standing::unproven);
-  const bool was_large = large_frame_.has_value();
-  large_frame_.reset();
-  const Handler handler = was_large ? handle_large_produce : find_handler(header.api_key, header.api_version);
+  if (large_) {
+    if (!large_->reader.has_ended()) return handle_batch_of_large_produce(std::move(call), batch, large_);
+    end_large_frame();
+    return handle_end_of_large_produce(*call, *std::exchange(large_, nullptr));
+  }
+  const Handler handler = find_handler(header.api_key, header.api_version);
   if (!handler) return call->refuse("this API and version is not served here");
   handler(std::move(call));
   // The client would keep asking this node while it has a connection. It gets a moment to learn of the others.

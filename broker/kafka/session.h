@@ -26,9 +26,10 @@
 #include "broker/connection/connection.h"
 #include "broker/kafka/call.h"
 #include "protocol/kafka/frame.h"
-#include "protocol/kafka/large_produce.h"
 
 namespace sluice::broker {
+
+struct LargeRequest;
 
 class KafkaSession final : public Connection, public ReplySink, private ConnectionMemory::Patient {
  public:
@@ -75,8 +76,8 @@ class KafkaSession final : public Connection, public ReplySink, private Connecti
   // Connection.
   bool may_start(const SharedBytes& frame) override;
   void start_frame(SharedBytes frame) override;
-  std::size_t begin_large_frame(const std::byte* field) override;
-  Result<std::optional<SharedBytes>> take_large_frame(ByteSpan piece, bool last) override;
+  bool begin_large_frame(const std::byte* field) override;
+  Result<std::optional<SharedBytes>> next_of_large_frame(FrameReader& frames) override;
   void own_waiting_output() override;
   std::vector<SharedBytes> take_output() override;
   bool has_work_under_way() const override { return !slots_.empty(); }
@@ -136,8 +137,7 @@ class KafkaSession final : public Connection, public ReplySink, private Connecti
   std::size_t appends_under_way_ = 0, changes_under_way_ = 0;  // requests without an answer
   bool offloaded_ = false;  // another thread answers a long request: nothing behind it is started
   std::optional<LongRequest> to_pass_on_;
-  std::optional<kafka::LargeProduce> large_frame_;  ///< until the request that it leaves is started
-  std::string large_frame_error_;                   ///< the error if the frame is no Produce request
+  std::shared_ptr<LargeRequest> large_;  ///< until its last piece is started
   bool known_there_ = false;
   bool is_java_ = false, has_outdated_nodes_ = false;
   bool admitted_ = false;  ///< it has sent a request that is no part of a login

@@ -8,6 +8,7 @@ constexpr std::size_t kStreamingSign = 4 << 10;
 }  // namespace
 
 std::size_t FrameReader::claimed_size() const {
+  if (awaited_ != 0) return awaited_;
   if (pending() < kLengthBytes) return 0;
   const base::Result<std::size_t> size = rule_(buffer_.get() + begin_, max_frame_bytes_);
   return size ? kLengthBytes + *size : 0;
@@ -118,6 +119,13 @@ SharedBytes FrameReader::take(std::size_t most) {
   SharedBytes bytes(buffer_, ByteSpan(buffer_.get() + begin_, size), capacity_);
   begin_ += size;
   return bytes;
+}
+
+std::optional<SharedBytes> FrameReader::take_whole(std::size_t size) {
+  awaited_ = pending() < size ? size : 0;
+  if (awaited_ != 0) return std::nullopt;
+  last_size_ = size;
+  return take(size);
 }
 
 void FrameReader::release_if_empty() {

@@ -73,6 +73,8 @@ class FrameReader {
   const std::byte* pass_length();
   /// Returns those of the next `most` bytes that have arrived, whatever frames they belong to.
   SharedBytes take(std::size_t most);
+  /// Returns the next `size` bytes in one piece. Until all have arrived, it returns none, and they count as the next frame.
+  std::optional<SharedBytes> take_whole(std::size_t size);
 
   /// The number of bytes received and not yet handed out.
   std::size_t pending() const { return end_ - begin_; }
@@ -108,6 +110,7 @@ class FrameReader {
   std::size_t end_ = 0;    ///< of the bytes received
   std::size_t first_capacity_ = kLeastCapacity;
   std::size_t last_size_ = 0;  ///< of the last whole frame, with its length field
+  std::size_t awaited_ = 0;    ///< by take_whole()
   bool bulk_allowed_ = false;
   bool hold_least_ = false;
   bool streaming_ = false;  ///< the last bytes filled the buffer and continued beyond its first frame

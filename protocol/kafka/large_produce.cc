@@ -1,6 +1,7 @@
 #include "protocol/kafka/large_produce.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "protocol/kafka/api.h"
 
@@ -13,23 +14,50 @@ constexpr std::int16_t kFirstWithTransactionalId = 3;
 
 }  // namespace
 
-Result<void> LargeProduce::take(ByteSpan bytes) {
-  while (!bytes.empty()) {
+Result<std::optional<SharedBytes>> LargeProduce::next(sluice::FrameReader& frames) {
+  while (left_ > 0) {
+    if (to_hand_out_ > 0) {
+      auto batch = frames.take_whole(to_hand_out_);
+      if (batch) left_ -= std::exchange(to_hand_out_, 0);
+      return batch;
+    }
+    if (frames.pending() == 0) return std::nullopt;
     if (to_drop_ > 0) {
-      const std::size_t dropped = std::min(to_drop_, bytes.size());
+      const std::size_t dropped = frames.take(to_drop_).size();
       to_drop_ -= dropped;
-      bytes = bytes.subspan(dropped);
+      left_ -= dropped;
       continue;
     }
-    const ByteSpan some = bytes.first(std::min(bytes.size(), kStep));
-    kept_.insert(kept_.end(), some.begin(), some.end());
-    bytes = bytes.subspan(some.size());
-    while (!error_ && to_drop_ == 0 && step()) {
-    }
+    // A copy of the reader shares its buffer, so the bytes stay where they are.
+    const std::size_t used = read_some(sluice::FrameReader(frames).take(std::min(left_, kStep)));
+    left_ -= frames.take(used).size();
     if (error_) return fail(*error_);
+    if (to_drop_ + to_hand_out_ > left_) return fail(Errc::malformed, "records reach beyond their request");
     if (kept_.size() > kMostKept) return fail(Errc::too_large, "a request has too much beside its records");
   }
-  return {};
+  has_ended_ = true;
+  return SharedBytes::take(std::exchange(kept_, {}));
+}
+
+std::size_t LargeProduce::read_some(ByteSpan bytes) {
+  kept_.insert(kept_.end(), bytes.begin(), bytes.end());
+  unused_.reset();
+  while (!error_ && !unused_ && step()) {
+  }
+  return bytes.size() - unused_.value_or(0);
+}
+
+SharedBytes LargeProduce::request_of_batch() const {
+  using namespace std::string_view_literals;
+  const ByteSpan kept(kept_), one_element = as_bytes(flexible_ ? "\2"sv : "\0\0\0\1"sv);
+  ByteWriter out;
+  out.raw(kept.first(head_bytes_));
+  out.raw(one_element);
+  out.raw(kept.subspan(topic_at_, topic_bytes_));
+  out.raw(one_element);
+  out.raw(kept.subspan(partition_at_));
+  if (flexible_) out.raw(as_bytes("\0\0\0"sv));  // the partition, the topic and the request have no tags
+  return SharedBytes::take(out.take());
 }
 
 /// Reads one part if all of it has arrived.
@@ -41,6 +69,8 @@ bool LargeProduce::step() {
     case Next::topic: {
       in.skip(has_topic_ids_ ? kTopicIdBytes
                              : static_cast<std::size_t>(std::max<std::int64_t>(read_length(in, true), 0)));
+      topic_at_ = at_;
+      topic_bytes_ = in.position();
       partitions_ = read_length(in, false);
       if (!in.failed()) next_ = partitions_ > 0 ? Next::partition : Next::topic_tags;
       break;
@@ -78,6 +108,7 @@ bool LargeProduce::read_head(ByteReader& in) {
   if (version >= kFirstWithTransactionalId)
     in.skip(static_cast<std::size_t>(std::max<std::int64_t>(read_length(in, true), 0)));
   in.skip(2 + 4);  // acks, timeout
+  head_bytes_ = in.position();
   topics_ = read_length(in, false);
   if (!in.failed()) next_ = topics_ > 0 ? Next::topic : Next::rest;
   return true;
@@ -89,16 +120,13 @@ bool LargeProduce::read_partition(ByteReader& in) {
   const std::size_t length_at = at_ + in.position();
   const std::int64_t size = read_length(in, false);
   if (in.failed()) return false;
-  const std::size_t records_at = at_ + in.position();
-  const std::size_t there =
-      std::min(kept_.size() - records_at, static_cast<std::size_t>(std::max<std::int64_t>(size, 0)));
-  to_drop_ = static_cast<std::size_t>(std::max<std::int64_t>(size, 0)) - there;
-  const std::vector<std::byte> null(flexible_ ? 1 : 4, flexible_ ? std::byte{0} : std::byte{0xff});
-  const auto begin = kept_.begin();
-  const auto rest = kept_.erase(begin + static_cast<std::ptrdiff_t>(length_at),
-                                begin + static_cast<std::ptrdiff_t>(records_at + there));
-  kept_.insert(rest, null.begin(), null.end());
-  at_ = length_at + null.size();
+  const auto bytes = static_cast<std::size_t>(std::max<std::int64_t>(size, 0));
+  (bytes > most_batch_bytes_ ? to_drop_ : to_hand_out_) = bytes;
+  unused_ = kept_.size() - at_ - in.position();
+  kept_.resize(length_at);
+  kept_.resize(length_at + (flexible_ ? 1U : 4U), flexible_ ? std::byte{0} : std::byte{0xff});
+  partition_at_ = std::exchange(at_, kept_.size());
+  ++places_;
   next_ = Next::partition_tags;
   return true;
 }

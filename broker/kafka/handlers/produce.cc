@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "broker/kafka/handlers.h"
+#include "broker/kafka/large_request.h"
 #include "broker/kafka/leader_hints.h"
 #include "protocol/base/record_batch.h"
 
@@ -53,7 +54,7 @@ struct ProducePlan {
   std::vector<ProducePart> parts;
 };
 
-ProducePlan make_plan(const kafka::ProduceRequest& request, const KafkaCall& call) {
+ProducePlan make_plan(const kafka::ProduceRequest& request, const KafkaCall& call, const SharedBytes& records) {
   ProducePlan plan;
   const Refusal whole = refusal_of(request, call);
   for (const kafka::ProduceTopic& topic : request.topic_data) {
@@ -69,7 +70,7 @@ ProducePlan make_plan(const kafka::ProduceRequest& request, const KafkaCall& cal
         entry.error_message = std::move(refusal.message);
         continue;
       }
-      plan.parts.push_back({produced_topic(topic), partition.index, share_part(call.frame(), *partition.records)});
+      plan.parts.push_back({produced_topic(topic), partition.index, share_part(records, *partition.records)});
     }
   }
   return plan;
@@ -123,51 +124,86 @@ void finish(KafkaCall& call, const kafka::ProduceResponse& response, bool wants_
   }
 }
 
-}  // namespace
-
-void handle_produce(CallPtr call) {
-  const auto request = call->decode<kafka::ProduceRequest>();
-  if (!request) return;
-  ProducePlan plan = make_plan(*request, *call);
-  const bool wants_reply = request->acks != 0;
-  if (plan.parts.empty()) return finish(*call, plan.response, wants_reply);
+/// The request's batches are parts of `records`. `then` gets the call and its response.
+void produce_batches(CallPtr call, const kafka::ProduceRequest& request, const SharedBytes& records, auto then) {
+  ProducePlan plan = make_plan(request, *call, records);
+  if (plan.parts.empty()) return then(*call, plan.response);
 
   ProduceRequest work;
-  work.acks = static_cast<Acks>(request->acks);
-  work.timeout = std::max(call->bounded_wait(request->timeout_ms), kLeastTimeout);
+  work.acks = static_cast<Acks>(request.acks);
+  work.timeout = std::max(call->bounded_wait(request.timeout_ms), kLeastTimeout);
   work.parts = std::move(plan.parts);
-  if (request->transactional_id) work.transactional_id = *request->transactional_id;
+  if (request.transactional_id) work.transactional_id = *request.transactional_id;
   work.transaction_version = transaction_version_of(*call);
   BrokerApi& broker = call->broker();
   const CallerPtr caller = call->caller();
   broker.produce(caller, std::move(work),
                  [call = std::move(call), response = std::move(plan.response),
-                  wants_reply](std::vector<ProducePartResult> results) mutable {
+                  then = std::move(then)](std::vector<ProducePartResult> results) mutable {
                    fill_in(response, results, *call);
-                   finish(*call, response, wants_reply);
+                   then(*call, response);
                  });
 }
 
-/// Java's client splits a batch when it gets this error. Other clients report the error to their application.
-void handle_large_produce(CallPtr call) {
+}  // namespace
+
+void handle_produce(CallPtr call) {
   const auto request = call->decode<kafka::ProduceRequest>();
   if (!request) return;
+  const SharedBytes& frame = call->frame();
+  produce_batches(std::move(call), *request, frame,
+                  [wants_reply = request->acks != 0](KafkaCall& ended, const kafka::ProduceResponse& response) {
+                    finish(ended, response, wants_reply);
+                  });
+}
+
+void handle_batch_of_large_produce(CallPtr call, const SharedBytes& batch, std::shared_ptr<LargeRequest> large) {
+  auto request = call->decode_here<kafka::ProduceRequest>();
+  if (!request) return;
+  request->topic_data.front().partition_data.front().records = batch.span();
+  const std::size_t place = large->reader.place_of_batch();
+  large->outcomes.resize(place + 1);
+  produce_batches(std::move(call), *request, batch,
+                  [large = std::move(large), place](KafkaCall& ended, const kafka::ProduceResponse& response) {
+                    const kafka::ProducePartitionResponse& entry =
+                        response.responses.front().partition_responses.front();
+                    large->outcomes[place] = {entry.error_code, entry.base_offset, entry.log_start_offset,
+                                              entry.log_append_time_ms};
+                    if (entry.error_message && large->messages.size() < LargeRequest::kMostMessages)
+                      large->messages[place] = *entry.error_message;
+                    ended.reply_nothing();
+                  });
+}
+
+/// Java's client splits a batch that is too large. Other clients report the error to their application.
+void handle_end_of_large_produce(KafkaCall& call, LargeRequest& large) {
+  const auto request = call.decode_here<kafka::ProduceRequest>();
+  if (!request) return;
   kafka::ProduceResponse response;
+  std::size_t place = 0;
   for (const kafka::ProduceTopic& topic : request->topic_data) {
     kafka::ProduceTopicResponse& to = response.responses.emplace_back();
     to.name = topic.name;
     to.topic_id = topic.topic_id;
     for (const kafka::ProducePartition& partition : topic.partition_data) {
+      const auto outcome = place < large.outcomes.size() ? large.outcomes[place] : LargeRequest::Outcome();
       kafka::ProducePartitionResponse& entry = to.partition_responses.emplace_back();
       entry.index = partition.index;
-      entry.error_code = ErrorCode::message_too_large;
-      entry.error_message = fmt::format(
-          "a request may have {} bytes here: send less at once, or give the broker more "
-          "memory (memory.budget_bytes)",
-          call->settings().max_request_bytes);
+      entry.error_code = outcome.code;
+      entry.base_offset = outcome.base_offset;
+      entry.log_start_offset = outcome.log_start_offset;
+      entry.log_append_time_ms = outcome.append_time_ms;
+      if (const auto message = large.messages.find(place++); message != large.messages.end())
+        entry.error_message = std::move(message->second);
+      else if (outcome.code == ErrorCode::message_too_large)
+        entry.error_message = fmt::format(
+            "a batch may have at most {} bytes here: send less at once, or give the broker more memory "
+            "(memory.budget_bytes)",
+            call.settings().max_request_bytes);
     }
   }
-  finish(*call, response, request->acks != 0);
+  response.throttle_time_ms = call.throttle_time_ms(Traffic::produce);
+  finish(call, response, request->acks != 0);
 }
 
 }  // namespace sluice::broker

@@ -25,6 +25,16 @@ class LargeProduceTest : public ListenerTest {
                           {"bills", {{PartitionIndex(7), small_}}}};
     return request;
   }
+  /// Gives each batch its partition's index as its offset. Returns the bytes of all batches.
+  std::size_t store_all() {
+    std::size_t bytes = 0;
+    for (settle(); !broker_.produces.empty(); settle())
+      for (auto& [asked, done] : std::exchange(broker_.produces, {})) {
+        bytes += asked.parts.at(0).batch.size();
+        done(std::vector{ProducePartResult{std::nullopt, Offset(asked.parts.at(0).partition.value)}});
+      }
+    return bytes;
+  }
   std::vector<std::byte> small_ = batch_of("a"), large_ = batch_of(std::string(1'000'000, 'x'));
   std::unique_ptr<TestClient> client_;
 };
@@ -32,22 +42,39 @@ class LargeProduceTest : public ListenerTest {
 TEST_F(LargeProduceTest, EachPartitionIsToldAndTheConnectionGoesOn) {
   for (std::int16_t version = 3; version <= 12; ++version) {
     SCOPED_TRACE(version);
-    const auto response = client_->ask<kafka::ProduceResponse>(version, request());
+    client_->send(1, version, request());
+    EXPECT_EQ(store_all(), 2 * small_.size());
+    const auto response = client_->take<kafka::ProduceResponse>(1, version);
     ASSERT_EQ(response.responses.size(), 2U);
     EXPECT_EQ(response.responses[0].name, "orders");
     ASSERT_EQ(response.responses[0].partition_responses.size(), 2U);
-    for (const auto& partition : response.responses[0].partition_responses)
-      EXPECT_EQ(partition.error_code, ErrorCode::message_too_large);
-    EXPECT_EQ(response.responses[1].partition_responses.at(0).index, PartitionIndex(7));
-    EXPECT_TRUE(broker_.produces.empty());
+    EXPECT_EQ(response.responses[0].partition_responses[0].error_code, ErrorCode::none);
+    EXPECT_EQ(response.responses[0].partition_responses[1].error_code, ErrorCode::message_too_large);
+    EXPECT_EQ(response.responses[1].partition_responses.at(0).base_offset, Offset(7));
   }
   EXPECT_EQ(client_->ask<kafka::ApiVersionsResponse>(0, kafka::ApiVersionsRequest()).error_code, ErrorCode::none);
   EXPECT_LT(only_session().receive_capacity(), kMostBytes);
 }
 
+TEST_F(LargeProduceTest, ManySmallBatchesAreTakenOneByOne) {
+  const auto batch = batch_of(std::string(20'000, 'x'));
+  kafka::ProduceRequest many = request();
+  many.topic_data.resize(1);
+  many.topic_data[0].partition_data.clear();
+  for (int nth = 0; nth < 300; ++nth) many.topic_data[0].partition_data.push_back({PartitionIndex(nth), batch});
+  for (const std::int16_t version : {3, 9, 13}) {
+    client_->send(1, version, many);
+    EXPECT_EQ(store_all(), 300 * batch.size());
+    const auto response = client_->take<kafka::ProduceResponse>(1, version);
+    ASSERT_EQ(response.responses.at(0).partition_responses.size(), 300U);
+    for (const auto& entry : response.responses[0].partition_responses)
+      EXPECT_EQ(entry.base_offset, Offset(entry.index.value));
+  }
+}
+
 TEST_F(LargeProduceTest, WithoutAnAnswerTheConnectionEnds) {
   client_->send(1, 9, request(0));
-  settle();
+  store_all();
   EXPECT_TRUE(client_->ended());
 }
 
@@ -77,10 +104,21 @@ TEST(LargeProduce, KeepsLittleHoweverItIsCut) {
     for (const SharedBytes& piece : kafka::encode_request(5, "test", version, request).pieces)
       expected.insert(expected.end(), piece.data(), piece.data() + piece.size());
     for (const std::size_t step : {1UL, 7UL, 5000UL, frame.size()}) {
-      kafka::LargeProduce reader;
-      for (ByteSpan rest = ByteSpan(frame).subspan(4); !rest.empty(); rest = rest.subspan(std::min(step, rest.size())))
-        ASSERT_TRUE(reader.take(rest.first(std::min(step, rest.size()))));
-      EXPECT_EQ(reader.without_records(), std::vector<std::byte>(expected.begin() + 4, expected.end())) << step;
+      kafka::LargeProduce reader(frame.size() - 4, kMostBytes);
+      kafka::FrameReader frames(kMostBytes);
+      std::vector<std::vector<std::byte>> pieces;
+      for (ByteSpan rest = ByteSpan(frame).subspan(4); !rest.empty();
+           rest = rest.subspan(std::min(step, rest.size()))) {
+        frames.feed(rest.first(std::min(step, rest.size())));
+        while (!reader.has_ended()) {
+          const auto piece = reader.next(frames).value();
+          if (!piece) break;
+          pieces.emplace_back(piece->data(), piece->data() + piece->size());
+        }
+      }
+      ASSERT_EQ(pieces.size(), 2U) << step;
+      EXPECT_EQ(pieces[0], small);
+      EXPECT_EQ(pieces[1], std::vector<std::byte>(expected.begin() + 4, expected.end()));
     }
   }
 }
