@@ -59,7 +59,8 @@ void answer_part_question(ServiceContext& context, TrimPartitions trim, const pb
   const Isolation isolation = part.committed() ? Isolation::read_committed : Isolation::read_uncommitted;
   if (question.has_offset())
     return context.service<OffsetService>().list(
-        {{topic, index, kQueries[part.query()], part.value(), {}, false, isolation}}, kPartLimit,
+        {{topic, index, kQueries[part.query()], part.value(), {}, false, isolation}},
+        part.timeout_ms() == 0 ? kPartLimit : std::min(kPartLimit, Millis(part.timeout_ms())),
         [answer, done = std::move(done)](const std::vector<ListOffsetsResult>& results) mutable {
           if (results.front().error) set_error(answer, *results.front().error);
           answer.set_offset(results.front().offset.value);
@@ -97,6 +98,9 @@ void forward_part(ServiceContext& context, const PartitionRoute& to, const ListO
   question.mutable_offset()->set_query(
       static_cast<std::uint32_t>(std::ranges::find(kQueries, part.query) - kQueries.begin()));
   question.mutable_offset()->set_value(part.timestamp_ms);
+  const auto left = std::chrono::duration_cast<Millis>(part.deadline - context.clock.steady());
+  question.mutable_offset()->set_timeout_ms(
+      static_cast<std::uint32_t>(std::clamp(left, Millis(1), kPartLimit).count()));
   question.mutable_offset()->set_committed(part.isolation == Isolation::read_committed);
   context.service<Leaders>().ask(to.group, question, [done = std::move(done)](const pb::Answer& answer) mutable {
     done({error_of(answer), Offset(answer.offset()), answer.timestamp_ms(), LeaderEpoch(answer.leader_epoch())});

@@ -23,6 +23,7 @@ struct LocatePart {
   PartitionIndex partition;
   StartPosition position;
   Isolation isolation = Isolation::read_committed;
+  SteadyTime deadline = SteadyTime::max();  ///< of a look-up by time
 };
 struct LocateResult {
   std::optional<Error> error;

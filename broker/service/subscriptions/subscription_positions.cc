@@ -15,6 +15,8 @@ namespace sluice::broker {
 namespace {
 
 constexpr Millis kLocateLimit{10'000};
+/// Look-ups end earlier, so that the finished ones count, and the next attempt has only the others.
+constexpr Millis kLocateByTimeLimit{9'000};
 
 /// A recovery leaves a wide gap in the epochs, unless it follows another one closely. So the last epochs count, too.
 std::vector<RecoveredEnd> recovered_ends(const PartitionState& state, LeaderEpoch current) {
@@ -55,6 +57,7 @@ void locate_local(ServiceContext& owner, const PartitionRoute& to, const LocateP
     case StartAt::time: {
       ListOffsetsPart look_up;
       look_up.query = OffsetQuery::at_time;
+      look_up.deadline = part.deadline;
       look_up.isolation = part.isolation;
       look_up.timestamp_ms = part.position.value;
       return OffsetService::list_local(owner, to, look_up,
@@ -88,12 +91,13 @@ SubscribedPartition ActiveSubscription::describe(const Cursor& cursor, const Loc
 void ActiveSubscription::locate(std::vector<std::uint32_t> handles, UniqueFunction<void(std::vector<Located>)> done) {
   std::vector<LocatePart> parts;
   std::vector<Located> located;
+  const SteadyTime deadline = context_.clock.steady() + kLocateByTimeLimit;
   for (const std::uint32_t handle : handles) {
     Cursor* const cursor = find(handle);
     if (cursor == nullptr) continue;
     cursor->placing = true;
     located.push_back({handle, ++cursor->looked_up, {}});
-    parts.push_back({{{}, cursor->id.topic}, cursor->id.index, cursor->from, isolation()});
+    parts.push_back({{{}, cursor->id.topic}, cursor->id.index, cursor->from, isolation(), deadline});
   }
   ask_leaders<LocatePart, LocateResult>(context_, std::move(parts), kLocateLimit, locate_local,
                                         [self = weak_from_this(), located = std::move(located),

@@ -1,6 +1,7 @@
 // A request that waits for a slow disk does not delay the others of its shard, in virtual time.
 #include <gtest/gtest.h>
 
+#include "broker/api/subscription_api.h"
 #include "broker/api/topic_api.h"
 #include "tests/sim/node/lone_node.h"
 
@@ -65,6 +66,21 @@ TEST_F(SlowRequests, LookupsByTimeTakeTurnsAndEndWithTheirRequest) {
   EXPECT_EQ(answers_within(Seconds(1)), "");
   look_up("one", 1, Seconds(3));
   EXPECT_EQ(answers_within(Seconds(3)), "one many failed ");
+  const auto read_bytes = store_.counters().read_bytes;
+  scheduler_.run_for(Seconds(1));
+  EXPECT_EQ(store_.counters().read_bytes, read_bytes);
+}
+
+TEST_F(SlowRequests, LookupsOfSubscriptionsEndWithTheirRequest) {
+  store_.stall(".log", Millis(200));
+  SubscribeRequest request;
+  request.names = {topic_.name};
+  request.from.at = StartAt::time;
+  int answers = 0;
+  for (int nth = 0; nth < 200; ++nth)
+    api().subscribe(caller_, request, [&](const Result<SubscribeResult>&) { ++answers; });
+  scheduler_.run_for(Seconds(11));
+  EXPECT_EQ(answers, 200);
   const auto read_bytes = store_.counters().read_bytes;
   scheduler_.run_for(Seconds(1));
   EXPECT_EQ(store_.counters().read_bytes, read_bytes);
