@@ -15,24 +15,27 @@ namespace sluice::broker {
 struct HeldCa {
   std::string text = {};  ///< as in `ca.key`; empty: the node uses the operator's certificate, or no TLS
   WallTime valid_from{0};
-  bool is_new = false;  ///< this process has made it, and has not found it at another node yet
+  bool is_new = false;  ///< a member has made it, and a member that nobody has heard since may have an older one
 };
 
 struct CaChoice {
-  std::string text;
+  HeldCa ca;
   std::size_t holders = 0;
   bool is_final = false;  ///< the silent members can't change it
 };
 
-/// Prefers the CA of the most nodes, then one that is not new, then the oldest. `all` is not empty, and has no empty text.
+/// Prefers a CA that is not new, then that of the most nodes, then the oldest. `all` is not empty, and has no empty text.
 inline CaChoice choose_ca(const std::vector<HeldCa>& all, std::size_t silent) {
   const auto holders = [&](const HeldCa& one) {
     return static_cast<std::size_t>(std::ranges::count(all, one.text, &HeldCa::text));
   };
   const HeldCa& best = *std::ranges::max_element(all, {}, [&](const HeldCa& one) {
-    return std::tuple(holders(one), !one.is_new, -one.valid_from.count(), one.text);
+    return std::tuple(!one.is_new, holders(one), -one.valid_from.count(), one.text);
   });
-  return {best.text, holders(best), silent == 0 || 2 * holders(best) > all.size() + silent};
+  const bool is_new = best.is_new && silent > 0;
+  return {{best.text, best.valid_from, is_new},
+          holders(best),
+          !is_new && (silent == 0 || 2 * holders(best) > all.size() + silent)};
 }
 
 }  // namespace sluice::broker

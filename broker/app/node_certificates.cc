@@ -62,21 +62,18 @@ HeldCa NodeCertificates::own_ca() const {
   return ca_;
 }
 
-void NodeCertificates::settle_ca(const std::string& text) {
+void NodeCertificates::take_ca(const HeldCa& ca) {
   const std::lock_guard lock(mutex_);
-  ca_is_in_doubt_ = false;
-  if (text == ca_.text) {
-    ca_.is_new = false;
-    return;
-  }
-  next_ca_ = text;
+  ca_is_in_doubt_ = ca.is_new;
+  if (ca.text == ca_.text && ca.is_new == ca_.is_new) return;
+  next_ca_ = ca;
   due_ = true;
   changed_.notify_one();
 }
 
 bool NodeCertificates::changes_ca() const {
   const std::lock_guard lock(mutex_);
-  return !next_ca_.empty();
+  return !next_ca_.text.empty();
 }
 
 void NodeCertificates::doubt_ca() {
@@ -135,8 +132,8 @@ void NodeCertificates::run() {
   }
 }
 
-Result<LoadedCertificate> NodeCertificates::refresh_own(WallTime now, const std::string& next_ca) {
-  if (!next_ca.empty())
+Result<LoadedCertificate> NodeCertificates::refresh_own(WallTime now, const HeldCa& next_ca) {
+  if (!next_ca.text.empty())
     if (auto replaced = own_->replace_authority(next_ca); !replaced) return fail(replaced.error());
   return own_->refresh(now);
 }
@@ -146,14 +143,14 @@ Result<void> NodeCertificates::refresh() {
   const WallTime now = certificate_time();
   if (settings_.tls_cert.empty() && !own_) own_.emplace(settings_.data_dir, certificate_names(settings_));
   std::unique_lock lock(mutex_);
-  const std::string next_ca = next_ca_;
+  const HeldCa next_ca = next_ca_;
   lock.unlock();
   auto loaded = own_ ? refresh_own(now, next_ca) : read_operator_files(settings_);
   // The CA in memory still works, but the next start would be without TLS.
   const Result<void> stored = own_ && loaded ? own_->check() : Result<void>();
   lock.lock();
-  if (next_ca_ == next_ca) next_ca_.clear();
-  if (own_ && loaded && own_->authority().text != ca_.text) ca_ = own_->authority();
+  if (next_ca_.text == next_ca.text && next_ca_.is_new == next_ca.is_new) next_ca_ = {};
+  if (own_ && loaded) ca_ = own_->authority();
   std::string warning;
   if (loaded && !own_) {
     warning = why_untimely(settings_, *loaded, now);

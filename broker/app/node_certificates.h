@@ -40,7 +40,8 @@ class NodeCertificates final : public TlsNode,
   // For SharedCa.
   HeldCa own_ca() const;
   /// Names the CA of the cluster. If the node has another one, its thread replaces that, and changes_ca() until then.
-  void settle_ca(const std::string& text);
+  /// A new CA stays in doubt.
+  void take_ca(const HeldCa& ca);
   bool changes_ca() const;
   /// The other members may have another CA.
   void doubt_ca();
@@ -56,7 +57,7 @@ class NodeCertificates final : public TlsNode,
   void run();
   Result<void> refresh();
   /// Needs `files_mutex_`.
-  Result<LoadedCertificate> refresh_own(WallTime now, const std::string& next_ca);
+  Result<LoadedCertificate> refresh_own(WallTime now, const HeldCa& next_ca);
 
   const Settings settings_;
   const Nanos check_interval_;
@@ -70,7 +71,7 @@ class NodeCertificates final : public TlsNode,
   std::shared_ptr<const LoadedCertificate> loaded_;
   std::optional<Error> failure_;  ///< of the last check
   HeldCa ca_;
-  std::string next_ca_;  ///< replaces `ca_` at the next check; empty: none
+  HeldCa next_ca_;  ///< replaces `ca_` at the next check, unless its text is empty
   bool ca_is_in_doubt_ = false;
   bool due_ = false, stopped_ = false;
   std::thread thread_;

@@ -88,10 +88,10 @@ void SharedCa::decide(const std::vector<HeldCa>& others, std::size_t silent) {
   for (const HeldCa& one : others)
     if (!one.text.empty()) all.push_back(one);
   const CaChoice chosen = choose_ca(all, silent);
-  // A new CA yields to any other, and is confirmed when a second node has it. An older one stays while nobody contradicts.
-  const bool is_settled =
-      chosen.is_final || (own.is_new ? chosen.text != own.text || chosen.holders > 1 : chosen.holders == all.size());
-  is_settled ? certificates_->settle_ca(chosen.text) : certificates_->doubt_ca();
+  // A new CA yields to any other. An older one stays while nobody contradicts.
+  const bool takes_it = chosen.is_final || own.is_new || chosen.holders == all.size();
+  takes_it ? certificates_->take_ca(chosen.ca) : certificates_->doubt_ca();
+  const bool is_settled = takes_it && !chosen.ca.is_new;
   has_compared_ = true;
   timer_ = context_.clock.call_after(pause_, [this] { ask_members(); });
   pause_ = std::min(2 * pause_, is_settled ? kCasComparedEvery : kCasToldWithin);

@@ -1,7 +1,8 @@
 // Keeps a member's CA for TLS equal to that of the other members. It asks them for theirs, at first often and then every
 // 30 seconds, and takes the one that choose_ca() names. The links between nodes are encrypted, and don't depend on the CA.
 //
-// Invariant: a node gives up a CA that clients may know only for that of a majority, or if all members have answered.
+// Invariants: a CA that a member has made stays new until all members have answered, and never replaces an older one.
+// A node gives up an older CA only for that of a majority, or if all members have answered.
 // Owner: Node. Thread safety: the first shard's thread.
 #pragma once
 

@@ -213,6 +213,12 @@ Result<void> OwnCertificates::check() const {
   return read_authority().map([](const TlsIdentity&) {});
 }
 
+Result<void> OwnCertificates::mark_authority(const TlsIdentity& authority, bool is_new) {
+  is_new_ = is_new;
+  if (is_new) return write_key_file(directory_, "ca.unconfirmed", authority.chain_pem, 0644);
+  return ::unlink((directory_ + "/ca.unconfirmed").c_str()) == 0 ? sync_names_in(directory_) : Result<void>();
+}
+
 Result<void> OwnCertificates::open_authority(WallTime now) {
   auto authority = read_authority();
   if (authority && authority->key_pem.empty()) {
@@ -220,9 +226,10 @@ Result<void> OwnCertificates::open_authority(WallTime now) {
     if (!authority) return fail(authority.error());
     if (::mkdir(directory_.c_str(), 0755) != 0 && errno != EEXIST) return pem_file_error("making", directory_, errno);
     if (auto named = sync_names_in(directory_ + "/.."); !named) return named;
+    const bool is_member = ::access((directory_ + "/../cluster.key").c_str(), F_OK) == 0;
+    if (auto marked = mark_authority(*authority, is_member); !marked) return marked;
     if (auto kept = write_key_file(directory_, "ca.key", authority->key_pem + authority->chain_pem, 0600); !kept)
       return kept;
-    has_made_authority_ = true;
     log_info("the node has made a CA for TLS; clients need its certificate, {}/ca.pem", directory_);
   }
   if (!authority) return fail(authority.error());
@@ -231,29 +238,32 @@ Result<void> OwnCertificates::open_authority(WallTime now) {
   if (read_pem_file(directory_ + "/ca.pem").value_or("") != authority->chain_pem)
     if (auto copied = write_key_file(directory_, "ca.pem", authority->chain_pem, 0644); !copied)
       log_warn("{}; the next start tries again", copied.error().message);
+  is_new_ = read_pem_file(directory_ + "/ca.unconfirmed").value_or("") == authority->chain_pem;
   authority_ = std::move(*authority);
   authority_facts_ = std::move(*facts);
   return {};
 }
 
-Result<void> OwnCertificates::replace_authority(const std::string& text) {
-  TlsIdentity authority = split_identity(text);
+Result<void> OwnCertificates::replace_authority(const HeldCa& ca) {
+  TlsIdentity authority = split_identity(ca.text);
   auto facts = inspect_identity(authority);
   if (!facts) return fail("the CA of the other nodes", facts.error());
-  if (!has_made_authority_) {
-    const auto saved = write_key_file(directory_, "ca.key.replaced", authority_.key_pem + authority_.chain_pem, 0600);
+  const bool was_new = is_new_;
+  if (const auto marked = mark_authority(authority, ca.is_new); !marked) log_warn("{}", marked.error().message);
+  if (facts->pin == authority_facts_.pin) return {};
+  const auto saved = write_key_file(directory_, "ca.key.replaced", authority_.key_pem + authority_.chain_pem, 0600);
+  if (!was_new) {
     log_warn("clients that know only this node's former CA need that of the cluster; {}",
              saved ? fmt::format("{}/ca.key.replaced has the former one", directory_) : saved.error().message);
   }
   // A full disk is no reason to keep a CA that clients refuse.
-  const auto kept = write_key_file(directory_, "ca.key", text, 0600).and_then([&] {
+  const auto kept = write_key_file(directory_, "ca.key", ca.text, 0600).and_then([&] {
     return write_key_file(directory_, "ca.pem", authority.chain_pem, 0644);
   });
   if (!kept) log_warn("{}; the next start tries again", kept.error().message);
   log_info("the node takes the CA of its cluster, {}, in place of {}", facts->pin, authority_facts_.pin);
   authority_ = std::move(authority);
   authority_facts_ = std::move(*facts);
-  has_made_authority_ = false;
   loaded_ = {};
   return {};
 }

@@ -59,22 +59,22 @@ class OwnCertificates {
   /// Checks the CA that a start would find, and writes nothing. Errors: as above.
   Result<void> check() const;
   /// The CA in use, after a refresh().
-  HeldCa authority() const {
-    return {authority_.key_pem + authority_.chain_pem, authority_facts_.valid.from, has_made_authority_};
-  }
+  HeldCa authority() const { return {authority_.key_pem + authority_.chain_pem, authority_facts_.valid.from, is_new_}; }
   /// Takes the `ca.key` of another node. The next refresh() makes a certificate from it. Errors: config.
-  Result<void> replace_authority(const std::string& text);
+  Result<void> replace_authority(const HeldCa& ca);
 
  private:
   Result<TlsIdentity> read_authority() const;
   Result<void> open_authority(WallTime now);
+  /// Keeps HeldCa::is_new over a restart: `ca.unconfirmed` has the certificate of a new CA.
+  Result<void> mark_authority(const TlsIdentity& authority, bool is_new);
   /// Takes `identity` if it is good at this time.
   bool adopt(TlsIdentity identity, WallTime now);
 
   const std::string directory_;
   const std::vector<std::string> names_;
   TlsIdentity authority_;
-  bool has_made_authority_ = false;
+  bool is_new_ = false;
   CertificateFacts authority_facts_;
   LoadedCertificate loaded_;
   Validity valid_;  ///< of `loaded_`
