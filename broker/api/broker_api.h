@@ -56,6 +56,8 @@ struct ProducePart {
   /// Stores the batch only if none of its keys has a record at or after this offset. Otherwise the error is conflict.
   std::optional<Offset> unchanged_since = {};
   std::uint32_t most_partitions = 0;  ///< that condition also fails if the topic has more; 0: any number
+  /// The gate sets it if the user's storage is used up. Only the retry of a stored batch succeeds then.
+  std::shared_ptr<const Error> refusal_if_new = {};
 };
 struct ProduceRequest {
   Acks acks = Acks::all;

@@ -176,6 +176,10 @@ std::optional<LeaderEpoch> Appends::admit(AppendRequest& request, PendingEntry& 
       join(std::move(request), verdict.offset, open);
     return std::nullopt;
   }
+  if (const Error* const why = request.refusal_if_new.get()) {
+    if (request.header.idempotent()) refused_batches_.refused(request.partition, request.header, why->code);
+    return refuse(*why);
+  }
   if (request.keeps_offset && request.header.base_offset != verdict.offset)
     return refuse({Errc::conflict, fmt::format("the batch belongs at offset {}, and the partition ends at {}",
                                                request.header.base_offset.value, verdict.offset.value)});

@@ -31,10 +31,11 @@ struct AppendRequest {
   /// leader has it.
   bool reply_when_durable = false;
   UniqueFunction<void(Result<AppendResult>)> done;
-  bool keeps_offset = false;                   ///< it is stored only at the base offset of `header`
-  std::optional<Offset> unchanged_since = {};  ///< see ProducePart
-  Verification verified = {};                  ///< of a transactional batch
-  bool topic_has_grown = false;                ///< beyond ProducePart::most_partitions
+  bool keeps_offset = false;                         ///< it is stored only at the base offset of `header`
+  std::optional<Offset> unchanged_since = {};        ///< see ProducePart
+  Verification verified = {};                        ///< of a transactional batch
+  bool topic_has_grown = false;                      ///< beyond ProducePart::most_partitions
+  std::shared_ptr<const Error> refusal_if_new = {};  ///< see ProducePart
 };
 
 /// The records of a memory topic's partition, and the appends that wait for offsets.

@@ -65,6 +65,27 @@ class Storage(LimitTest):
             self.local(remedy)
             wait_until(lambda: kafka.produce("n.b") == 0 and "user_storage_used_up" not in self.problems(), "room")
 
+    def test_a_full_user_removes_keys_and_objects_and_repeats_a_stored_batch(self):
+        secret = self.add("n --own n.> --own objects.b.>")
+        user = {"SLUICE_BROKER": f"sluice://n:{secret}@127.0.0.1:{self.node.native_port}"}
+        (self.scratch / "file").write_bytes(bytes(200_000))
+        for words in ("topic create n.a", "topic create n.kv --set cleanup.policy=compact", "kv put n.kv k v", f"object put b/o {self.scratch}/file --create"):
+            self.local(words)
+        kafka, native = self.kafka().log_in("PLAIN", "n", secret), self.native(secret)
+        self.assertEqual(kafka.produce("n.a", producer=900, sequence=0), 0)
+        self.local("auth limit n --storage 100KiB")
+        full = wait_until(lambda: kafka.produce("n.a"), "a refusal", pause_s=0.1)
+        self.assertEqual([kafka.produce("n.a", producer=900, sequence=nth) for nth in range(3)], [0, full, full])
+        self.refused("kv", "put", "n.kv", "k", "w", says=["its limit is"], **user)
+        self.ok("kv", "delete", "n.kv", "k", **user)
+        self.ok("object", "remove", "b/o", **user)
+        self.ok("object", "collect", "b", "--now", **user)
+
+        self.local("auth limit n --storage 1")
+        body = bytes(3) + wire.varint(200_000) + bytes(200_000) + wire.varint(-1) + wire.varint(0)
+        tombstone = wire.record_batch([], records=wire.varint(len(body)) + body, count=1)
+        wait_until(lambda: "its limit is" in native.publish("n.kv", tombstone).error.message, "the end of the allowance", pause_s=0.1)
+
 
 class Partitions(NodesTest):
     def test_the_limit_holds_for_requests_at_all_nodes_together(self):

@@ -25,11 +25,6 @@ std::optional<Error> denial_of_transactional_id(Sieve& sieve, const ProduceReque
   return std::nullopt;
 }
 
-bool takes_disk_space(const ClusterView& view, const TopicRef& named) {
-  const TopicInfo* const topic = named.name.empty() ? view.find(named.id) : view.find(named.name);
-  return topic == nullptr || topic->settings.storage != TopicStorage::memory;
-}
-
 }  // namespace
 
 Gate::Gate(ServiceContext& context, BrokerApi& services)
@@ -55,21 +50,15 @@ void Gate::produce(const CallerPtr& caller, ProduceRequest request,
   Sieve sieve(context_, *caller);
   if (auto error = denial_of_transactional_id(sieve, request))
     return sieve.refuse_all(request.parts.size(), std::move(done), *error);
-  const std::optional<Error> no_room = context_.service<AccessService>().meter().refusal(caller->login);
-  const auto lacks_room = [&](const ProducePart& part) {
-    return no_room && takes_disk_space(context_.view, part.topic);
-  };
-  if (no_room && sieve.is_open() && std::ranges::any_of(request.parts, lacks_room))
-    return sieve.refuse_all(request.parts.size(), std::move(done), *no_room);
   const auto may_write = [&](const ProducePart& part) {
     auto denial = sieve.check(Operation::write, part.topic);
     if (!denial && request.restores) denial = sieve.check(Operation::alter, part.topic);
-    if (!denial && lacks_room(part)) denial = no_room;
     return denial;
   };
   sieve.sift(std::move(request.parts), std::move(done), may_write, RefusedAs<ProducePartResult>(),
              [&](auto allowed, auto then) {
                request.parts = std::move(allowed);
+               context_.service<AccessService>().meter().restrict(caller->login, request.parts);
                services_.produce(caller, std::move(request), std::move(then));
              });
 }

@@ -11,13 +11,30 @@
 #include "broker/core/topics/user_topics.h"
 #include "broker/service/access/access_service.h"
 #include "broker/service/records/log_figures.h"
+#include "protocol/base/record_batch.h"
 #include "protocol/base/size_text.h"
+#include "protocol/platform/bucket_names.h"
 
 namespace sluice::broker {
 namespace {
 
 constexpr Millis kMeterPause{1'000}, kMeterTurnPause{20}, kMeterWaitsFor{3'000};
 constexpr std::size_t kMeteredATurn = 2'000;  ///< users and their topics
+constexpr std::size_t kLeastRemovalAllowance = 1U << 20, kMostUnpackedRemovals = 16U << 20;
+
+/// Whether the batch has only tombstones. A bucket also moves the rows of removed objects to its trash.
+bool only_removes(const TopicInfo& topic, ByteSpan batch) {
+  if (!topic.settings.compacts()) return false;
+  const auto bucket = bucket_of_topic(topic.name);
+  bool removes = false;
+  std::vector<std::byte> unpacked;
+  const auto read = for_each_record(batch, unpacked, kMostUnpackedRemovals, [&](const RecordView& record) {
+    removes =
+        !record.value || (bucket && bucket->is_index && record.key && as_text(*record.key).starts_with(kTrashRows));
+    return removes;
+  });
+  return read && removes;
+}
 
 }  // namespace
 
@@ -36,20 +53,28 @@ void StoredMeter::limits_changed() {
   timer_ = context_.clock.call_after(kMeterTurnPause, [this] { begin_round(); });
 }
 
-std::optional<Error> StoredMeter::look_up(const Login& login) {
+void StoredMeter::restrict_if_full(const Login& login, std::vector<ProducePart>& parts) {
   const auto most = context_.auth.limits_of(login.user).stored_bytes;
-  if (!most) return std::nullopt;
+  if (!most) return;
   const auto found = login.is_subject() ? usages_->find(login.holder()) : usages_->find(login.user);
   if (found == usages_->end() && login.is_subject())
     context_.post_to<AccessService>(context_.platform, [holder = login.holder()](AccessService& there) mutable {
       there.meter().note_subject(std::move(holder));
     });
-  if (found == usages_->end() || std::cmp_less(found->second.bytes, *most)) return std::nullopt;
-  return Error{
+  if (found == usages_->end() || std::cmp_less(found->second.bytes, *most)) return;
+  const auto refusal = std::make_shared<const Error>(Error{
       Errc::limit_reached,
       fmt::format("the topics of user '{}' store {}, and its limit is {}: delete topics or old records, or raise it "
                   "with `sluice auth limit`",
-                  login.user, size_text(found->second.bytes), size_text(static_cast<std::uint64_t>(*most)))};
+                  login.user, size_text(found->second.bytes), size_text(static_cast<std::uint64_t>(*most)))});
+  const bool may_remove = found->second.bytes < found->second.removes_below;
+  for (ProducePart& part : parts) {
+    const TopicInfo* const topic =
+        part.topic.name.empty() ? context_.view.find(part.topic.id) : context_.view.find(part.topic.name);
+    const bool passes = topic != nullptr && (topic->settings.storage == TopicStorage::memory ||
+                                             (may_remove && only_removes(*topic, part.batch)));
+    if (!passes) part.refusal_if_new = refusal;
+  }
 }
 
 void StoredMeter::note_subject(std::string holder) {
@@ -99,6 +124,11 @@ void StoredMeter::visit_users(const RoundPtr& round) {
       else if (const auto sizes = sizes_.find(topic->id); sizes != sizes_.end())
         usage.bytes = std::accumulate(sizes->second.begin(), sizes->second.end(), usage.bytes);
     }
+    if (!limits.stored_bytes || std::cmp_less(usage.bytes, *limits.stored_bytes)) continue;
+    // A tombstone is as large as a small value, and by default compaction waits until half of a log is new.
+    usage.removes_below = 2 * usage.bytes + kLeastRemovalAllowance;
+    if (const auto last = usages_->find(holder); last != usages_->end())
+      usage.removes_below = std::min(usage.removes_below, last->second.removes_below);
   }
   round->has_sizes ? end_round(*round) : ask_sizes(round);
 }

@@ -4,6 +4,9 @@
 // sums to the meters of all threads. So the path of a record has only a look-up, and a user can exceed its limit by what it
 // writes during one round. The subject of an outside issuer is measured from its first record on.
 //
+// The removal of a key or an object is a record, too. Such records have an allowance beyond the limit. It is bounded,
+// because a tombstone can carry data in its key.
+//
 // Invariants: no timer runs while nobody has such a limit. A partition that does not answer keeps its last size.
 // Owner: AccessService. Thread safety: its thread.
 #pragma once
@@ -12,7 +15,6 @@
 #include <deque>
 #include <map>
 #include <memory>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,19 +32,22 @@ class StoredMeter {
   StoredMeter& operator=(const StoredMeter&) = delete;
 
   void limits_changed();
-  /// The error for the records of a user whose storage is used up.
-  std::optional<Error> refusal(const Login& login) { return is_needed_ ? look_up(login) : std::nullopt; }
+  /// Sets ProducePart::refusal_if_new if the user's storage is used up.
+  void restrict(const Login& login, std::vector<ProducePart>& parts) {
+    if (is_needed_) restrict_if_full(login, parts);
+  }
   void add_to(UserAmounts& amounts) const;
 
  private:
   struct Usage {
     std::uint64_t partitions = 0, bytes = 0;
+    std::uint64_t removes_below = UINT64_MAX;  ///< the end of the allowance, once the limit is reached
   };
   using Usages = std::map<std::string, Usage>;  ///< by Login::holder()
   struct Round;
   using RoundPtr = std::shared_ptr<Round>;
 
-  std::optional<Error> look_up(const Login& login);
+  void restrict_if_full(const Login& login, std::vector<ProducePart>& parts);
   void note_subject(std::string holder);
   void begin_round();
   /// Goes through the users, some in each turn. It runs once before the sizes are there, and once after that.
