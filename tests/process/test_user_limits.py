@@ -87,6 +87,16 @@ class Storage(LimitTest):
         wait_until(lambda: "its limit is" in native.publish("n.kv", tombstone).error.message, "the end of the allowance", pause_s=0.1)
 
 
+class Queues(LimitTest):
+    def test_the_limit_on_partitions_bounds_queues_too(self):
+        user = {"SLUICE_BROKER": f"sluice://n:{self.add('n --own n.>')}@127.0.0.1:{self.node.native_port}"}
+        for words in ("auth limit n --partitions 5", "topic create n.a --partitions 2", "queue create others --topic n.a"):
+            self.local(words)
+        runs = [self.start("queue", "create", f"n.{nth}", "--topic", "n.a", **user) for nth in range(4)]
+        self.assertEqual(sorted(run.wait() for run in runs), [0, 0, 1, 1])
+        self.refused("topic", "alter", "n.a", "--partitions", "3", says=["2 queues with 4 partitions"], **user)
+
+
 class Partitions(NodesTest):
     def test_the_limit_holds_for_requests_at_all_nodes_together(self):
         nodes = [self.machine(shards=1), self.join(self.machine(shards=1))]

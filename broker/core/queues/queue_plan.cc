@@ -155,6 +155,7 @@ class QueuePlanner {
                               name_, name, shell_word(name_), plan_.creates ? "create" : "set"));
     const std::size_t with_it = plan_.partitions + (*topic)->partitions.size() + (*topic)->growing.size();
     if (auto room = check_queue_partitions(have + with_it, room_.most); !room) return room;
+    if (auto room = room_.caller.has_room_for(0, with_it); !room) return room;
     plan_.partitions = with_it;
     plan_.ties[name] = {(*topic)->id, QueueTie::Phase::attaching, joins_from_start(**topic)};
     std::erase(plan_.queue.deleted_topics, name);
@@ -170,8 +171,8 @@ class QueuePlanner {
   Result<void> check_names() {
     plan_.writes = plan_.creates || !plan_.ties.empty() || plan_.queue.given != before_.given ||
                    plan_.queue.deleted_topics != before_.deleted_topics;
-    if (!plan_.writes || before_.revision != 0 || view_.queues().rows().size() + room_.planned_names < room_.most)
-      return {};
+    if (!plan_.writes || before_.revision != 0) return {};
+    if (view_.queues().rows().size() + room_.planned_names < room_.most) return room_.caller.has_room_for(1, 0);
     return fail(
         Errc::limit_reached,
         fmt::format("there may be only {} queues: delete queues that nobody needs, or raise topics.max_partitions",

@@ -11,6 +11,7 @@
 
 #include "broker/core/cluster/cluster_view.h"
 #include "broker/core/queues/queue_order.pb.h"
+#include "broker/core/topics/user_topics.h"
 
 namespace sluice::broker {
 
@@ -21,6 +22,7 @@ struct QueueRoom {
   std::size_t most = 0;  ///< of queues times their partitions, and also of names
   /// Writes under way add these.
   std::size_t planned_partitions = 0, planned_names = 0;
+  UserQueues caller = {};  ///< including the writes under way
 };
 
 struct QueuePlan {

@@ -1,6 +1,10 @@
 #include "broker/core/topics/user_topics.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
+
+#include "broker/core/access/auth_view.h"
 
 namespace sluice::broker {
 namespace {
@@ -42,6 +46,35 @@ std::size_t partition_sum(const std::vector<const TopicInfo*>& topics) {
   std::size_t count = 0;
   for (const TopicInfo* const topic : topics) count += topic->partitions.size() + topic->growing.size();
   return count;
+}
+
+Result<void> UserQueues::has_room_for(std::size_t more_names, std::size_t more_partitions) const {
+  if ((more_names == 0 || names + more_names <= limit) &&
+      (more_partitions == 0 || partitions + more_partitions <= limit))
+    return {};
+  return fail(Errc::limit_reached,
+              fmt::format("user '{}' has {} queues with {} partitions, and may have {} of each (`sluice auth limit`)",
+                          user, names, partitions, limit));
+}
+
+bool queue_counts_for_user(const Access& rights, std::string_view queue) {
+  return (rights.operations(Resource::group, queue) & operation_bits(Operation::read, Operation::alter_configs)) != 0;
+}
+
+UserQueues queues_of_user(const AuthView& auth, std::string_view holder, const ClusterView& view) {
+  const std::string_view user = user_of_holder(holder);
+  const auto limit = user.empty() ? std::nullopt : auth.limits_of(user).partitions;
+  if (!limit) return {};
+  UserQueues held{std::string(user), static_cast<std::size_t>(*limit)};
+  const Access& rights = auth.access_of(holder);
+  for (const auto& [queue, row] : view.queues().rows()) {
+    if (!queue_counts_for_user(rights, queue)) continue;
+    ++held.names;
+    for (const auto& [name, tie] : view.queues().ties_of(queue))
+      if (const TopicInfo* const topic = view.find(tie.topic))
+        held.partitions += topic->partitions.size() + topic->growing.size();
+  }
+  return held;
 }
 
 }  // namespace sluice::broker

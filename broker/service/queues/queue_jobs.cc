@@ -82,11 +82,24 @@ void QueueJobs::finish(Job& job, const Result<void>& outcome) {
 
 // ---- The first rows of an order ----
 
+UserQueues QueueJobs::queues_of_caller(std::string_view holder) const {
+  UserQueues held = queues_of_user(context_.auth, holder, context_.view);
+  if (held.user.empty()) return held;
+  const Access& rights = context_.auth.access_of(holder);
+  for (const auto& [queue, line] : lines_) {
+    if (line.empty() || !queue_counts_for_user(rights, queue)) continue;
+    held.names += line.front().more_names;
+    held.partitions += line.front().more_partitions;
+  }
+  return held;
+}
+
 /// It plans again after each wait, because topics may have changed.
 void QueueJobs::plan(Job& job) {
   const std::string& name = job.order.queue();
   auto plan = check_formats(context_, kQueueFormats, Errc::unsupported, "queues").and_then([&] {
     room_.most = partition_limit(context_.view, context_.options.max_partitions);
+    room_.caller = queues_of_caller(job.order.limited_user());
     return plan_queue(context_.view, job.order, room_);
   });
   if (!plan && job.claimed && job.outcome.id() == 0)
@@ -156,13 +169,14 @@ void QueueJobs::write(Job& job, const QueueDefinition& queue, std::vector<TableW
   ties.push_back(
       {queue_row_key(queue.name), is_gone ? std::nullopt : std::optional(encode_queue_row(queue)), queue.revision});
   for (TableWrite& row : ties) row.attributes = attributes;
-  const std::size_t names = queue.revision == 0 ? 1 : 0;
-  room_.planned_names += names;
+  job.more_names = queue.revision == 0 ? 1 : 0;
+  job.more_partitions = partitions;
+  room_.planned_names += job.more_names;
   room_.planned_partitions += partitions;
   context_.service<TableClient>().write(kClusterTable, std::move(ties),
-                                        [this, &job, names, partitions](const Result<std::uint64_t>& written) {
-                                          room_.planned_names -= names;
-                                          room_.planned_partitions -= partitions;
+                                        [this, &job](const Result<std::uint64_t>& written) {
+                                          room_.planned_names -= std::exchange(job.more_names, 0);
+                                          room_.planned_partitions -= std::exchange(job.more_partitions, 0);
                                           go_on(job, written.map([](std::uint64_t) {}));
                                         });
 }

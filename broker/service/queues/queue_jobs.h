@@ -39,6 +39,7 @@ class QueueJobs {
     Term controller = {};
     bool claimed = false, planned = false, removed = false;
     pb::QueueOrdered outcome = {};
+    std::size_t more_names = 0, more_partitions = 0;  ///< of its write under way
   };
   /// The commands for some topics, and the rows that follow them.
   struct Round {
@@ -54,6 +55,7 @@ class QueueJobs {
   void finish(Job& job, const Result<void>& outcome);
 
   void plan(Job& job);
+  UserQueues queues_of_caller(std::string_view holder) const;
   void begin_removal(Job& job);
   void release_name(Job& job);
   void settle(Job& job);

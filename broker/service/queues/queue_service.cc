@@ -125,6 +125,8 @@ void QueueService::send(const CallerPtr& caller, pb::QueueOrder order, Done<Edit
         };
         for (const std::string& topic : order.attach()) vouch(topic);
         for (const auto& [topic, tie] : context_.view.queues().ties_of(order.queue())) vouch(topic);
+        if (caller && caller->login.is_user() && context_.auth.limits_of(caller->login.user).partitions)
+          order.set_limited_user(caller->login.holder());
         if (caller) store_attributes(attributes_of(*caller), order);
         const QueueId new_id(context_.random.next() | 1U);
         order.set_new_id(new_id.value);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/core/cluster/partition_limit.h"
+#include "broker/core/topics/user_topics.h"
 #include "broker/service/topics/ask_controller.h"
 #include "broker/service/topics/compaction_level.h"
 #include "broker/service/topics/telemetry_shares.h"
@@ -96,6 +97,14 @@ Result<TopicInfo> TopicChangeService::plan_growth(const GrowTopicRequest& reques
     if (auto ok = check_assignments(context_, have, assignments); !ok) return fail(ok.error());
   }
   if (const std::size_t queues = context_.view.queues().queues_of(request.name).size(); queues > 0) {
+    if (const UserQueues held = queues_of_user(context_.auth, request.limited_user, context_.view);
+        !held.user.empty()) {
+      const Access& rights = context_.auth.access_of(request.limited_user);
+      const auto own =
+          std::ranges::count_if(context_.view.queues().queues_of(request.name),
+                                [&](const std::string& queue) { return queue_counts_for_user(rights, queue); });
+      if (auto room = held.has_room_for(0, static_cast<std::size_t>(own * more)); !room) return fail(room.error());
+    }
     const std::size_t count = queue_partition_count(context_.view) + queues * static_cast<std::size_t>(more);
     if (auto room = check_queue_partitions(count, partition_limit(context_.view, context_.options.max_partitions));
         !room)
