@@ -38,6 +38,8 @@ class ConnectionLimit {
     return false;
   }
   void leave() { CHECK(used_.fetch_sub(1, std::memory_order_relaxed) > 0, "a place is given back once"); }
+  /// Like enter(), but never takes a place of the users' reserve.
+  bool lend() { return used() < max_ - max_ / 10 && enter(); }
   std::size_t used() const { return used_.load(std::memory_order_relaxed); }
   std::size_t max() const { return max_; }
   LoginPlaces& logins() { return logins_; }

@@ -11,8 +11,13 @@
 
 namespace sluice::broker {
 
-/// For Connection::take_place(). The login is that of a user.
+/// A node to which nobody can log in needs no reserve.
+inline bool needs_place(const AuthView& view, const Login& login) {
+  return login.is_user() || (login.is_anonymous() && (!view.users().empty() || !view.issuers().empty()));
+}
+/// For Connection::take_place().
 inline PlaceClaim place_claim_of(const AuthView& view, const Login& login) {
+  if (login.is_anonymous()) return {};
   return {login.user, view.limits_of(login.user).connections,
           view.access_of(login).allows({Resource::cluster, Operation::alter}, kClusterName)};
 }

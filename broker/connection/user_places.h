@@ -17,9 +17,9 @@
 
 namespace sluice::broker {
 
-/// A user that has proved its login, and wants to stay connected.
+/// A client that is admitted, and wants to stay connected.
 struct PlaceClaim {
-  std::string user;
+  std::string user;  ///< empty: a client without a login. All of these count as one user
   std::optional<std::int64_t> limit = {};
   bool is_administrator = false;
 };

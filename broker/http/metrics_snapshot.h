@@ -15,6 +15,7 @@
 #include "broker/core/console/bucket_figures.h"
 #include "broker/core/console/problem.h"
 #include "broker/core/console/queue_figures.h"
+#include "broker/core/console/user_problems.h"
 #include "broker/core/locks/lock_index.h"
 #include "broker/core/request_figures.h"
 #include "broker/dns/responder.h"
@@ -71,6 +72,7 @@ struct NodeSnapshot {
   std::vector<Problem> problems = {};
   DnsStats dns = {};
   AccessStats access = {};
+  UserAmounts users = {};
   ClusterHealth cluster = {};                 ///< without members on a single node
   std::optional<BalanceReport> balance = {};  ///< as in Figures
   TlsStats tls = {};

@@ -55,7 +55,7 @@ void HttpServer::accept(std::unique_ptr<Stream> stream, std::shared_ptr<TlsServe
 
 bool HttpServer::has_descriptor() {
   const HttpSettings& settings = shared_.settings;
-  const auto take_one = [&] { return sessions_.size() < settings.own_connections || settings.lender->enter(); };
+  const auto take_one = [&] { return sessions_.size() < settings.own_connections || settings.lender->lend(); };
   if (take_one()) return true;
   if (idle_.empty() && waiting_.empty()) return false;
   ++evictions_;

@@ -49,6 +49,11 @@ bool KafkaSession::admits(kafka::ApiKey api) {
         fmt::format("{}; `sluice auth user add NAME --format java` prints the settings of a client", objection));
     return false;
   }
+  if (needs_place(access().view(), caller_->login))
+    if (const auto placed = take_place(place_claim_of(access().view(), caller_->login)); !placed) {
+      Connection::refuse(placed.error().message);
+      return false;
+    }
   logged_in();  // the node may have been opened since the connection began
   allow_frames_of(context_->settings.max_request_bytes);
   return admitted_ = true;

@@ -66,7 +66,7 @@ bool NativeSession::log_in(std::uint32_t id, const native::pb::Hello& hello) {
         "{}: {}", objection,
         peer_certificates().empty() ? kUseTheLine
                                     : "the certificate is no login; `sluice auth issuer test < CERTIFICATE` says why"));
-  if (caller.login.is_user())
+  if (needs_place(access().view(), caller.login))
     if (const auto placed = take_place(place_claim_of(access().view(), caller.login)); !placed) {
       give_up(id, native::ErrorCode::busy, placed.error().message);
       return false;

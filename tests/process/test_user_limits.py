@@ -1,9 +1,10 @@
 """One user can't take all of a node: the reserve of connections, and the amounts of `sluice auth limit`."""
 import wire
 from broker import wait_until
+from issuer_case import IssuerTest
 from logins import LoginTest
 from native_client import NativeError
-from nodes import NodesTest
+from nodes import NodesTest, probe
 
 
 class LimitTest(LoginTest):
@@ -47,6 +48,35 @@ class Connections(LimitTest):
         wait_until(lambda: self.gets_in(shop), "a free place")
         for wrong in ("0", "1.5", "1KiB", "many"):
             self.refused("auth", "limit", "shop", "--connections", wrong, status=2)
+
+
+class Anonymous(LimitTest):
+    BROKER = {"settings": LoginTest.BROKER["settings"] | {"kafka.max_connections": 100, "auth.new_directory": "open"}}
+
+    def test_clients_without_a_login_leave_the_reserve_to_users(self):
+        shop = self.add("shop --produce t")
+        for _ in range(90):
+            self.native()
+        self.assertRaisesRegex(NativeError, "without a login have 90", self.native)
+        self.assertRaises(ConnectionError, self.kafka().produce)
+        self.assertIn("without a login have the most", self.problems()["connections_nearly_used_up"])
+        self.assertEqual(self.kafka().log_in("PLAIN", "shop", shop).produce(), 0)
+
+
+class Subjects(IssuerTest):
+    BROKER = {"settings": LoginTest.BROKER["settings"] | {"metrics.listen": "127.0.0.1:0"}}
+
+    def test_the_defaults_hold_for_each_subject_and_metrics_show_its_amounts(self):
+        self.trust()
+        self.auth("allow User:corp:anna --produce t")
+        self.auth("limit * --connections 1 --partitions 100 --storage 1")
+        kafka = self.bearer(self.issuer.token())
+        self.assertRaisesRegex(NativeError, "limit of connections", self.native, self.issuer.token())
+        self.native(self.issuer.token("bob"))
+        self.assertEqual(kafka.produce(), 0)
+        wait_until(kafka.produce, "a refusal", pause_s=0.1)
+        lines = {f'sluice_auth_user_{name}{{user="corp:anna",limit="partitions"}} {value}' for name, value in (("usage", 1), ("limit", 100))}
+        wait_until(lambda: lines <= set(probe(self.node.metrics_address, "/metrics")[1].splitlines()), "the metrics")
 
 
 class Storage(LimitTest):

@@ -41,6 +41,11 @@ NodeSnapshot ShardUnit::node_snapshot() {
   if (links_) node.cluster = health_of(view, identity_.node);
   node.producers = producers_->used();
   node.access = services_.access().stats();
+  services_.access().meter().add_to(node.users);
+  if (connections_)
+    for (const auto& [user, count] : connections_->users().by_user())
+      node.users.connections.push_back(
+          {user, count, user.empty() ? 0 : services_.access().view().limits_of(user).connections.value_or(0)});
   node.max_producers = producers_->max();
   node.dropped_log_lines = dropped_log_lines();
   if (certificates_) {

@@ -89,11 +89,7 @@ NodeFacts ShardUnit::facts_behind(const NodeSnapshot& node, const NodeStatus& st
                     node.registry.refusing,    node.registry.refusing_count,    node.registry.rollouts,
                     node.registry.meshed};
   facts.issuers = node.access.issuers;
-  services_.access().meter().add_to(facts.users);
-  if (connections_)
-    for (const auto& [user, count] : connections_->users().by_user())
-      facts.users.connections.push_back(
-          {user, count, services_.access().view().limits_of(user).connections.value_or(0)});
+  facts.users = node.users;
   return facts;
 }
 

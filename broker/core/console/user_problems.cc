@@ -67,6 +67,10 @@ std::vector<Problem> problems_of_users(const UserAmounts& users) {
 void name_most_connected(const UserAmounts& users, Problem& problem) {
   if (users.connections.empty()) return;
   const UserAmount& first = *std::ranges::max_element(users.connections, {}, &UserAmount::used);
+  if (first.user.empty()) {
+    problem.text += fmt::format(" unless their user holds few. Clients without a login have the most: {}", first.used);
+    return;
+  }
   problem.text += fmt::format(" unless their user holds few. User '{}' has the most: {}", first.user, first.used);
   problem.advice = fmt::format("`sluice client list` shows its programs, and {} bounds it. If all are needed, {}",
                                limit_command(first.user, kLimitOfConnections), problem.advice);

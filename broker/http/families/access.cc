@@ -1,4 +1,7 @@
 // The metrics of TLS, logins and rights.
+#include <algorithm>
+#include <map>
+
 #include "broker/http/families/family.h"
 
 namespace sluice::broker::metrics {
@@ -59,6 +62,31 @@ MetricFamily issuer_failures(const FamilySource& source) {
     add_sample(family, {{"issuer", issuer.name}}, std::chrono::duration<double>(issuer.failing_for).count());
   return family;
 }
+/// A subject of an outside issuer is measured once for each set of its roles, and shows the largest amount.
+MetricFamily with_limited_users(MetricFamily family, const UserAmounts& users, auto figure) {
+  const auto add = [&](const AmountLimit& limit, const std::vector<UserAmount>& amounts) {
+    std::map<std::string, double> by_user;
+    for (const UserAmount& one : amounts)
+      if (one.limit != 0) by_user[one.user] = std::max(by_user[one.user], static_cast<double>(one.*figure));
+    for (const auto& [user, value] : by_user) add_sample(family, {{"user", user}, {"limit", limit.member}}, value);
+  };
+  add(kLimitOfConnections, users.connections);
+  add(kLimitOfPartitions, users.partitions);
+  add(kLimitOfStorage, users.stored_bytes);
+  return family;
+}
+MetricFamily user_usage(const FamilySource& source) {
+  return with_limited_users({"sluice_auth_user_usage",
+                             "Connections, partitions or stored bytes of a user that has such a limit.",
+                             kGauge,
+                             {}},
+                            source.node.users, &UserAmount::used);
+}
+MetricFamily user_limit(const FamilySource& source) {
+  return with_limited_users(
+      {"sluice_auth_user_limit", "A user's limit on connections, partitions or stored bytes.", kGauge, {}},
+      source.node.users, &UserAmount::limit);
+}
 MetricFamily mesh_certificates(const FamilySource& source) {
   MetricFamily family{"sluice_mesh_certificates_total",
                       "Requests for certificates of the mesh: signed, or deferred by a limit.",
@@ -87,8 +115,8 @@ MetricFamily mesh_ca_expiry(const FamilySource& source) {
 
 void list_access_families(Families& all) {
   all.insert(all.end(), {tls_connections, tls_handshakes, tls_certificate, unauthenticated_connections,
-                         unauthenticated_closed, failed_logins, denials, issuer_keys, issuer_failures,
-                         mesh_certificates, mesh_authorities, mesh_ca_expiry});
+                         unauthenticated_closed, failed_logins, denials, issuer_keys, issuer_failures, user_usage,
+                         user_limit, mesh_certificates, mesh_authorities, mesh_ca_expiry});
 }
 
 }  // namespace sluice::broker::metrics
