@@ -90,6 +90,7 @@ ServiceOptions service_options(const Settings& settings, const NodeIdentity& ide
   options.default_partitions = static_cast<std::int32_t>(settings.topics_default_partitions);
   // The rest of this memory is for requests that do not wait for other clients.
   options.max_request_bytes_under_way = memory_of(settings, identity).request_bytes / 4;
+  options.max_subscribed_partitions = most_subscribed_partitions(identity.shards);
   options.telemetry_percent = static_cast<std::uint64_t>(settings.telemetry_disk_percent);
   options.max_partitions = static_cast<std::int32_t>(settings.topics_max_partitions);
   options.groups = all_groups(identity);

@@ -25,6 +25,11 @@ std::uint64_t default_memory_budget(std::uint32_t shards, std::uint64_t usable_b
   return std::min(usable_bytes / 4, std::max(kUsualBudget, shards * kUsualShare));
 }
 
+std::uint64_t most_subscribed_partitions(std::uint32_t shards, std::uint64_t usable_bytes) {
+  constexpr std::uint64_t kBytesEach = 768, kLeast = 25'000, kMost = 200'000;
+  return std::clamp(usable_bytes / 8 / std::max(shards, 1U) / kBytesEach, kLeast, kMost);
+}
+
 MemoryPlan plan_memory(std::uint64_t budget_bytes, std::uint32_t shards, std::uint64_t max_request_bytes) {
   const std::uint64_t share = std::max(budget_bytes / std::max(shards, 1U), kLeastShare);
   const std::uint64_t largest = std::min(max_request_bytes, share / 8);

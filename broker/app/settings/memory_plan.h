@@ -32,6 +32,10 @@ std::uint64_t usable_memory();
 /// 128 MiB a shard or 1 GiB, whichever is more, but at most a quarter of `usable_bytes`.
 std::uint64_t default_memory_budget(std::uint32_t shards, std::uint64_t usable_bytes = usable_memory());
 
+/// The partitions that the subscriptions of one shard may have. Those of all shards may use an eighth of the
+/// machine's memory, on top of the budget.
+std::uint64_t most_subscribed_partitions(std::uint32_t shards, std::uint64_t usable_bytes = usable_memory());
+
 /// The bounds of one shard.
 MemoryPlan plan_memory(std::uint64_t budget_bytes, std::uint32_t shards, std::uint64_t max_request_bytes);
 

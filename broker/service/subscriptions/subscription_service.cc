@@ -149,7 +149,7 @@ Result<void> SubscriptionService::may_hold(std::size_t more) const {
   if (cursors_ + held_ + more <= most) return {};
   return fail(Errc::limit_reached,
               fmt::format("subscriptions of this shard hold {} partitions, names and patterns; {} more are beyond the "
-                          "fixed limit of {}",
+                          "limit of {}",
                           cursors_ + held_, more, most));
 }
 

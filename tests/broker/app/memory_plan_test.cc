@@ -7,6 +7,11 @@
 namespace sluice::broker {
 namespace {
 
+TEST(MemoryPlan, SubscriptionsFitASmallMachine) {
+  EXPECT_EQ(most_subscribed_partitions(2, 4096 * kMiB), 200'000U);
+  EXPECT_EQ(most_subscribed_partitions(4, 1024 * kMiB), 43'690U);
+}
+
 TEST(MemoryPlan, PartsAddUpToTheShare) {
   for (const std::uint64_t budget : {64 * kMiB, 300 * kMiB, 1024 * kMiB})
     for (const std::uint32_t shards : {1U, 2U, 3U}) {
