@@ -68,6 +68,7 @@ void merge_nodes(AccessReport& report) {
         return std::tuple(one.denial.principal, one.denial.right.operation, one.denial.right.resource, one.denial.name);
       },
       [](CountedDenial& kept, const CountedDenial& other) { kept.count += other.count; });
+  drop_guessed_denials(report.denials);
 }
 
 /// Runs on the controller's shard, which has a link to every node.

@@ -90,6 +90,19 @@ void NodeAccess::note_client(ExposedClient client, std::weak_ptr<const void> con
   if (seen.connection.expired()) seen.connection = std::move(connection);
 }
 
+void drop_guessed_denials(std::vector<CountedDenial>& denials) {
+  const auto is_for = [](const CountedDenial& one, Operation operation) {
+    return one.denial.right.resource == Resource::topic && one.denial.right.operation == operation;
+  };
+  std::map<std::pair<std::string, std::string>, std::int64_t> creations;
+  for (const CountedDenial& one : denials)
+    if (is_for(one, Operation::create)) creations[{one.denial.principal, one.denial.name}] = one.last_ms;
+  std::erase_if(denials, [&](const CountedDenial& one) {
+    const auto creation = creations.find({one.denial.principal, one.denial.name});
+    return is_for(one, Operation::describe) && creation != creations.end() && creation->second >= one.last_ms;
+  });
+}
+
 AccessReport NodeAccess::report(std::int64_t now_ms) const {
   const std::int64_t since_ms = now_ms - kRememberedFor.count();
   AccessReport report;
@@ -101,6 +114,7 @@ AccessReport NodeAccess::report(std::int64_t now_ms) const {
   std::ranges::sort(report.clients, std::greater<>(), &ExposedClient::last_ms);
   for (const auto& [key, seen] : denials_.entries())
     if (seen.counted.last_ms >= since_ms) report.denials.push_back(seen.counted);
+  drop_guessed_denials(report.denials);
   return report;
 }
 

@@ -100,4 +100,8 @@ class NodeAccess {
   LineBudget login_lines_{100, std::chrono::seconds(1)}, denial_lines_{100, std::chrono::seconds(1)};
 };
 
+/// A client describes a topic before it does anything else, so the command of that denial can only guess the right.
+/// This drops the guess if the same user was denied the topic's creation afterwards.
+void drop_guessed_denials(std::vector<CountedDenial>& denials);
+
 }  // namespace sluice::broker

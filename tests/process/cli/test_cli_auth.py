@@ -361,6 +361,10 @@ class Rights(AuthTest):
                     self.auth(command)
                 self.assertIn(done.status, (0, 3) if words == "status" else (0,), done.err)  # 3: a warning
 
+    def test_a_denied_producer_is_listed_only_with_the_option_of_a_producer(self):
+        self.assertEqual(self.run_cli("produce", "t", given=b"1\n", SLUICE_BROKER=self.add("shop")).status, UNAUTHORIZED)
+        self.assertEqual([one["command"] for one in self.auth("status -o json").json()["denials"]], ["sluice auth allow shop --produce t"])
+
     def test_a_running_reader_ends_when_its_right_goes(self):
         self.topic("a")
         self.ok("produce", "a", given=b"1\n")
