@@ -32,6 +32,7 @@ struct GroupSigns {
   std::size_t restarts = 0;      ///< as in Turnover
   std::size_t unknown_lags = 0;  ///< partitions with an unknown end, or with records and a member but no position
   std::size_t missed = 0;        ///< see missed_records()
+  std::size_t missed_total = 0;  ///< those that its commits have passed
 };
 
 struct GroupLags {

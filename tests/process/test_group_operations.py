@@ -218,6 +218,21 @@ class OneNode(Operator, CliTest):
         told = {one["code"]: one for one in self.run_cli("status", "--output", "json").json()["problems"]}
         self.assertIn("transactions.max_ids", told["limit_reached"]["advice"])
 
+    def test_the_loss_of_a_consumer_that_goes_on_stays_visible(self):
+        client = self.native()
+        self.commit(client, 100)
+        self.ok("topic", "trim", "t", "--partition", "0", "--before", "150", "--yes")
+        for position in 160, 200:
+            self.commit(client, position)
+        wait_until(lambda: 'sluice_group_skipped_records_total{group="g"} 50' in self.metrics(), "the sum")
+        wait_until(lambda: self.page()["lag"] == 0, "new figures")
+        self.assertEqual(self.problems(), [("group_missed_records", "warning")])
+
+    def test_a_tool_that_moves_a_group_forward_is_no_consumer(self):
+        self.set_position("g", "t", 1)
+        self.ok("group", "reset", "g", "--topic", "t:0", "--to", "50")
+        self.assertEqual((self.page()["lag"], self.problems()), (150, [("group_without_members", "warning")]))
+
     def test_a_muted_group_stays_so_until_it_is_deleted(self):
         self.refused("group", "mute", "g", says=["not found"])
         for position, severity in ((194, "notice"), (0, "warning")):

@@ -58,6 +58,7 @@ GroupFigures GroupFigures::seen_by(const Access& rights) const {
       std::erase_if(seen.positions, [&](const PositionFigures& one) { return !may_see_topic(rights, one.topic); });
   std::erase_if(seen.subscribed, [&](const std::string& name) { return !may_see_topic(rights, name); });
   std::erase_if(seen.facts.missing_topics, [&](const std::string& name) { return !may_see_topic(rights, name); });
+  if (seen.facts.loss.records != 0 && !may_see_topic(rights, seen.facts.loss.topic)) seen.facts.loss = {};
   for (PositionFigures& one : seen.positions)
     if (one.transaction) one.transaction = std::make_shared<TransactionFigures>(one.transaction->seen_by(rights));
   return seen;

@@ -16,6 +16,21 @@ constexpr std::int64_t kGivenUpAfterMs = 3'600'000;
 /// A smaller lag is only a notice, if the members have left in order.
 constexpr std::uint64_t kLeastLagOfAWarning = 100;
 
+std::optional<Problem> passed_loss_of(const GroupFigures& group) {
+  const PassedLoss& loss = group.facts.loss;
+  if (loss.records == 0) return std::nullopt;
+  return Problem{
+      "group_missed_records",
+      Problem::Severity::warning,
+      fmt::format("the consumer group '{}' has missed up to {}, most recently in {}, because retention or a trim "
+                  "deleted them before its commit",
+                  phrase::shortened(group.id), phrase::count(loss.records, "record"), loss.topic),
+      "raise the topic's retention, or make the consumers faster. The warning ends an hour after the last loss",
+      true,
+      "group",
+      group.id};
+}
+
 }  // namespace
 
 std::optional<Problem> problem_of_group(const GroupFigures& group, std::int64_t now_ms) {
@@ -69,7 +84,7 @@ std::optional<Problem> loss_of_group(const GroupFigures& group, const Figures& f
     missed += records;
     if (first == nullptr) first = &one;
   }
-  if (first == nullptr) return std::nullopt;
+  if (first == nullptr) return passed_loss_of(group);
   return Problem{
       "group_missed_records",
       Problem::Severity::warning,
@@ -77,8 +92,8 @@ std::optional<Problem> loss_of_group(const GroupFigures& group, const Figures& f
                   "Partition {} of {} starts at {}, and the group is at {}",
                   phrase::shortened(group.id), phrase::count(missed, "record"), first->partition, first->topic,
                   phrase::number(first->start), phrase::number(first->position)),
-      "raise the topic's retention, or make the consumers faster. The warning ends with the group's next commit "
-      "there, or after `sluice group reset GROUP --topic TOPIC:PARTITION --to start`",
+      "raise the topic's retention, or make the consumers faster. The warning ends an hour after the group has "
+      "moved on, or with `sluice group reset GROUP --topic TOPIC:PARTITION --to start`",
       true,
       "group",
       group.id};

@@ -56,6 +56,12 @@ struct Turnover {
 /// The producers whose open transactions hold positions of a group, with the time of one such commit.
 using PendingCommits = std::map<ProducerId, std::int64_t>;
 
+/// The records that were deleted before a group's commit passed them.
+struct PassedLoss {
+  std::uint64_t records = 0;
+  std::string topic = {};  ///< of the latest ones
+};
+
 struct GroupFacts {
   bool muted = false;
   std::vector<std::string> missing_topics = {};  ///< members name them, but they don't exist
@@ -63,6 +69,7 @@ struct GroupFacts {
   std::vector<MemberEvent> history = {};  ///< the newest first
   bool self_assigned = false;             ///< consumers that are no members have committed within the last minute
   PendingCommits pending = {};            ///< only with the history
+  PassedLoss loss = {};                   ///< it ends an hour after the latest records
 };
 
 }  // namespace sluice::broker

@@ -39,6 +39,14 @@ MetricFamily group_restarts(const FamilySource& source) {
                           source, &GroupSigns::restarts);
 }
 
+MetricFamily group_skipped(const FamilySource& source) {
+  return with_group_signs({"sluice_group_skipped_records_total",
+                           "Deleted records that the commits of a consumer group have passed.",
+                           kCounter,
+                           {}},
+                          source, &GroupSigns::missed_total);
+}
+
 MetricFamily group_unknown_lags(const FamilySource& source) {
   return with_group_signs({"sluice_group_unknown_lag_partitions",
                            "Partitions whose end is unknown, or with records of which a member has committed none.",
@@ -72,8 +80,8 @@ MetricFamily backlogs(const FamilySource& source) {
 }  // namespace
 
 void list_group_families(Families& all) {
-  all.insert(all.end(),
-             {group_lag, group_missed, group_muted, group_restarts, group_unknown_lags, group_unmoved, backlogs});
+  all.insert(all.end(), {group_lag, group_missed, group_muted, group_restarts, group_skipped, group_unknown_lags,
+                         group_unmoved, backlogs});
 }
 
 }  // namespace sluice::broker::metrics

@@ -64,6 +64,8 @@ void describe_group(GroupStanding standing, pb::CoordinatedGroup& into) {
   const GroupFacts& facts = standing.facts;
   into.set_muted(facts.muted);
   into.set_self_assigned(facts.self_assigned);
+  into.set_lost_records(facts.loss.records);
+  into.set_lost_topic(facts.loss.topic);
   for (const std::string& name : facts.missing_topics) into.add_missing_topics(name);
   into.set_joins(facts.turnover.joins);
   into.set_leaves(facts.turnover.leaves);

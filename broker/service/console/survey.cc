@@ -61,7 +61,8 @@ GroupFigures surveyed_group(const pb::CoordinatedGroup& told) {
                              static_cast<Contact>(member.contact())});
   group.facts = {.muted = told.muted(),
                  .turnover = {told.joins(), told.leaves(), told.failures()},
-                 .self_assigned = told.self_assigned()};
+                 .self_assigned = told.self_assigned(),
+                 .loss = {told.lost_records(), told.lost_topic()}};
   for (const std::string& name : told.missing_topics()) group.facts.missing_topics.push_back(name);
   for (const std::int64_t time_ms : told.restarts_ms()) group.facts.turnover.restarts_ms.push_back(time_ms);
   for (const std::string& name : told.subscribed()) group.subscribed.push_back(name);

@@ -23,6 +23,7 @@
 #include "broker/core/partition/latest_records.h"
 #include "broker/group/replica.h"
 #include "broker/service/groups/group_lags.h"
+#include "broker/service/groups/group_losses.h"
 #include "broker/service/groups/group_time.h"
 #include "broker/service/groups/row_writer.h"
 #include "broker/service/requests/deadline_queue.h"
@@ -66,7 +67,8 @@ class GroupCoordinator final : private GroupHost {
                          const ConnectionWatch& connection = {});
   std::vector<Result<void>> leave(const std::string& group, const std::vector<MemberName>& members);
   void beat(const std::string& group, ConsumerBeat request, UniqueFunction<void(ConsumerBeatReply)> done);
-  void commit(const CommitRequest& request, UniqueFunction<void(CommitReply)> done, std::string_view client_id = {});
+  void commit(const CommitRequest& request, UniqueFunction<void(CommitReply)> done, std::string_view client_id = {},
+              const ConnectionWatch& connection = {});
   void commit_in_transaction(const CommitRequest& request, Verification verified,
                              UniqueFunction<void(CommitReply)> done);
   OffsetsReply offsets(const OffsetsRequest& request);
@@ -126,6 +128,12 @@ class GroupCoordinator final : private GroupHost {
     std::set<std::string, std::less<>> client_ids;
     SteadyTime until{0};
   };
+  /// A series of commits without a membership.
+  struct SelfAssigned {
+    ConnectionWatch connection;  ///< of the last one
+    std::int64_t first_ms = 0;
+    SteadyTime last{0}, until{0};
+  };
   using Groups = std::map<std::string, Group, std::less<>>;
 
   // GroupHost
@@ -171,7 +179,8 @@ class GroupCoordinator final : private GroupHost {
   bool has_name(std::string_view group);
   bool has_offsets(std::string_view group) const;
   std::optional<Error> may_commit(const CommitRequest& request);
-  void note_self_assigned(const CommitRequest& request);
+  void note_self_assigned(const CommitRequest& request, const ConnectionWatch& connection);
+  void check_for_losses(const CommitRequest& request);
   std::optional<CommittedOffset> committed(std::string_view group, std::string_view topic,
                                            PartitionIndex partition) const;
   /// Whether a position belongs to the topic that has this name now.
@@ -195,9 +204,10 @@ class GroupCoordinator final : private GroupHost {
   RowWriter writer_;
   Groups groups_;
   MemberHistory history_;
-  std::map<std::string, Expelled, std::less<>> expelled_;               ///< by group
-  std::map<std::string, Skip> skips_;                                   ///< by the keys of their positions
-  std::map<std::string, SteadyTime, std::less<>> self_assigned_until_;  ///< by group; see GroupFacts
+  const std::shared_ptr<GroupLosses> losses_ = std::make_shared<GroupLosses>(shard_.context);
+  std::map<std::string, Expelled, std::less<>> expelled_;           ///< by group
+  std::map<std::string, Skip> skips_;                               ///< by the keys of their positions
+  std::map<std::string, SelfAssigned, std::less<>> self_assigned_;  ///< by group; see GroupFacts
   DeadlineQueue<Deadline> deadlines_;
   std::unique_ptr<ShareGroups> shares_;
   std::string expired_to_;  ///< the key that expire_some() looked at last

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/core/groups/missed_records.h"
 #include "broker/service/groups/group_coordinator.h"
 #include "broker/service/groups/share_groups.h"
 #include "broker/shard/shard.h"
@@ -150,24 +151,46 @@ Result<std::optional<CoordinatorRow>> GroupCoordinator::row_of(const CommitReque
   return CoordinatorRow{std::move(key), encode_offset(next), offset_headers(next)};
 }
 
-/// Tools commit without a membership too, but they mostly set a first position or move one back.
-void GroupCoordinator::note_self_assigned(const CommitRequest& request) {
+/// Tools commit without a membership too. But only a consumer stays connected, and soon commits the same partition again.
+void GroupCoordinator::note_self_assigned(const CommitRequest& request, const ConnectionWatch& connection) {
   if (request.generation >= 0 || request.parts.empty()) return;
+  if (self_assigned_.size() >= kMostSelfAssigned && !self_assigned_.contains(request.group))
+    self_assigned_.erase(std::ranges::min_element(self_assigned_, {}, [](const auto& one) { return one.second.last; }));
+  const auto [at, is_new] = self_assigned_.try_emplace(request.group);
+  SelfAssigned& series = at->second;
   const CommitPart& part = request.parts.front();
   const auto old = committed(request.group, part.topic, part.partition);
-  if (!old || !is_current(part.topic, *old) || part.offset < old->offset) return;
-  if (self_assigned_until_.size() >= kMostSelfAssigned && !self_assigned_until_.contains(request.group))
-    self_assigned_until_.erase(
-        std::ranges::min_element(self_assigned_until_, {}, [](const auto& one) { return one.second; }));
-  self_assigned_until_[request.group] = now() + kSelfAssignedFor;
+  if (is_new || series.connection.ended() || now() - series.last > 2 * kSelfAssignedFor)
+    series.first_ms = wall_ms();
+  else if (old && (part.offset == old->offset || (part.offset > old->offset && old->committed_ms >= series.first_ms)))
+    series.until = now() + kSelfAssignedFor;
+  series.connection = connection;
+  series.last = now();
+}
+
+/// A memory topic promises no delivery, and skips offsets at each start.
+void GroupCoordinator::check_for_losses(const CommitRequest& request) {
+  std::vector<GroupLosses::Advance> advances;
+  for (const CommitPart& part : request.parts) {
+    const auto old = committed(request.group, part.topic, part.partition);
+    if (!old || part.offset <= old->offset || missed_records(old->offset.value, part.offset.value) == 0 ||
+        !is_current(part.topic, *old))
+      continue;
+    const TopicInfo& topic = *shard_.context.view.find(part.topic);
+    const auto index = static_cast<std::size_t>(part.partition.value);
+    if (topic.settings.storage != TopicStorage::memory && topic.settings.deletes() && index < topic.partitions.size())
+      advances.push_back({{topic.partitions[index].group, {topic.id, part.partition}}, old->offset, part.offset});
+  }
+  losses_->check(request.group, request.generation >= 0, std::move(advances));
 }
 
 void GroupCoordinator::commit(const CommitRequest& request, UniqueFunction<void(CommitReply)> done,
-                              std::string_view client_id) {
+                              std::string_view client_id, const ConnectionWatch& connection) {
   if (request.generation < 0 && is_expelled(request.group, client_id))
     return done({Error{Errc::unknown_member, "an operator has moved the group's position: join again"}, {}});
   if (auto refusal = may_commit(request)) return done({std::move(refusal), {}});
-  note_self_assigned(request);
+  note_self_assigned(request, connection);
+  check_for_losses(request);
   write_positions(request, std::move(done));
 }
 

@@ -58,8 +58,9 @@ GroupFacts GroupCoordinator::facts(std::string_view group, bool with_history) co
     told.history = history_.events(group);
     told.pending = pending_commits(group);
   }
-  const auto until = self_assigned_until_.find(group);
-  told.self_assigned = until != self_assigned_until_.end() && now() < until->second;
+  const auto series = self_assigned_.find(group);
+  told.self_assigned = series != self_assigned_.end() && now() < series->second.until;
+  told.loss = losses_->recent(group);
   const auto at = groups_.find(group);
   if (at == groups_.end()) return told;
   const Group& there = at->second;
@@ -163,7 +164,9 @@ GroupLags GroupCoordinator::lags(const LogRanges& ranges) {
     if (const auto unknown = unknown_ends.find(listed.id); unknown != unknown_ends.end())
       one.unknown_lags += unknown->second;
     if (const auto records = missed.find(listed.id); records != missed.end()) one.missed = records->second;
-    if (one.muted + one.restarts + one.unknown_lags + one.missed > 0) all.signs.push_back(std::move(one));
+    one.missed_total = losses_->total(listed.id);
+    if (one.muted + one.restarts + one.unknown_lags + one.missed + one.missed_total > 0)
+      all.signs.push_back(std::move(one));
   }
   return all;
 }
@@ -238,6 +241,7 @@ void GroupCoordinator::remove(const std::string& group, UniqueFunction<void(Resu
   for (const CoordinatorRow& row : rows) skips_.erase(row.key);
   expelled_.erase(group);
   history_.forget(group);
+  losses_->forget(group);
   if (there != nullptr) forget(groups_.find(group));
   writer_.write(RowWriter::Kind::positions, std::move(rows),
                 [this, group, done = std::move(done)](Result<void> written) mutable {

@@ -18,7 +18,8 @@ void GroupCoordinator::commit_in_transaction(const CommitRequest& request, Verif
       refusal->code = Errc::illegal_generation;
     return done({std::move(refusal), {}});
   }
-  note_self_assigned(request);
+  note_self_assigned(request, {});
+  check_for_losses(request);
   write_positions(request, std::move(done), RowWriter::Within{request.transaction->producer, verified});
 }
 

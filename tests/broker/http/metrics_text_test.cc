@@ -144,7 +144,7 @@ TEST(MetricsText, EveryFamilyIsThereOnceWithHelpAndTypeAndUnitsLast) {
   node.access.mesh_cas = 1;
   node.queues = {{"mailer"}, {"printer", 0, {.partitions = 2, .answered = 1}}};
   node.problems.resize(1);
-  node.groups.signs = {{"billing", 1, 1, 1, 1}};
+  node.groups.signs = {{"billing", 1, 1, 1, 1, 1}};
   node.shards[0].requests = {{"stock.reserve", "1.0", {1}, {1}}};
   std::istringstream lines(whole_text(node, kProcess));
   std::set<std::string> families;

@@ -1,0 +1,73 @@
+#include "broker/service/groups/group_losses.h"
+
+#include <algorithm>
+
+#include "broker/core/groups/missed_records.h"
+#include "protocol/base/log.h"
+
+namespace sluice::broker {
+namespace {
+
+constexpr std::size_t kMostLossChecks = 256, kMostGroupsWithLosses = 100, kMostCountedPositions = 1'000;
+constexpr Nanos kLossIsRecentFor = std::chrono::hours(1);
+constexpr Millis kLossCheckLimit{1'000};
+
+}  // namespace
+
+void GroupLosses::check(const std::string& group, bool by_member, std::vector<Advance> advances) {
+  if (advances.empty() || checks_ == kMostLossChecks) return;
+  ++checks_;
+  std::vector<WantedLog> logs;
+  logs.reserve(advances.size());
+  for (const Advance& advance : advances) logs.push_back(advance.log);
+  ask_log_figures(context_, std::move(logs), {.limit = kLossCheckLimit, .also_unserved = true},
+                  [this, weak = weak_from_this(), group, by_member,
+                   advances = std::move(advances)](const std::vector<LogFigures>& told) {
+                    if (weak.expired()) return;
+                    --checks_;
+                    for (std::size_t nth = 0; nth < told.size(); ++nth) {
+                      // A consumer below the start still has records in its buffer. A tool accepts a loss by a reset to the start.
+                      const Offset start = told[nth].start;
+                      if (!told[nth].error && advances[nth].to >= (by_member ? start : start.next()))
+                        count(group, advances[nth], start);
+                    }
+                  });
+}
+
+void GroupLosses::count(const std::string& group, const Advance& advance, Offset start) {
+  const TopicInfo* const topic = context_.view.find(advance.log.id.topic);
+  if (topic == nullptr || missed_records(advance.from.value, start.value) == 0) return;
+  if (counted_below_.size() == kMostCountedPositions) counted_below_.clear();
+  Offset& counted = counted_below_[{group, advance.log.id}];
+  const Offset from = std::max(advance.from, counted);
+  if (from >= start) return;
+  counted = start;
+  if (groups_.size() == kMostGroupsWithLosses && !groups_.contains(group))
+    groups_.erase(std::ranges::min_element(groups_, {}, [](const auto& one) { return one.second.recent_until; }));
+  const auto records = static_cast<std::uint64_t>(start.value - from.value);
+  const SteadyTime now = context_.clock.steady();
+  OfGroup& own = groups_[group];
+  own = {own.total + records, {recent(group).records + records, topic->name}, now + kLossIsRecentFor};
+  if (lines_.take(now))
+    log_warn(
+        "group {:?} may have missed the offsets {} to {} in partition {} of topic '{}': they were deleted before its "
+        "commit",
+        group, from.value, start.value - 1, advance.log.id.index.value, topic->name);
+}
+
+void GroupLosses::forget(const std::string& group) {
+  groups_.erase(group);
+  std::erase_if(counted_below_, [&](const auto& one) { return one.first.first == group; });
+}
+
+PassedLoss GroupLosses::recent(std::string_view group) const {
+  const auto at = groups_.find(group);
+  return at != groups_.end() && context_.clock.steady() < at->second.recent_until ? at->second.recent : PassedLoss();
+}
+
+std::uint64_t GroupLosses::total(std::string_view group) const {
+  const auto at = groups_.find(group);
+  return at == groups_.end() ? 0 : at->second.total;
+}
+
+}  // namespace sluice::broker

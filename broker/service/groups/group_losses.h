@@ -1,0 +1,49 @@
+// Notices when a commit leaps over deleted records. A consumer that retention overtakes goes on at once, so its position shows
+// the loss only for a moment.
+//
+// It is in memory only, and no commit waits for it. Owner: GroupCoordinator. Thread safety: the shard's thread.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "broker/core/groups/group_facts.h"
+#include "broker/service/records/log_figures.h"
+#include "protocol/base/line_budget.h"
+
+namespace sluice::broker {
+
+class GroupLosses : public std::enable_shared_from_this<GroupLosses> {
+ public:
+  struct Advance {
+    WantedLog log;
+    Offset from, to;
+  };
+  explicit GroupLosses(ServiceContext& context) : context_(context) {}
+
+  /// Call it before the commit is written, because some programs trim their topics right after a commit.
+  void check(const std::string& group, bool by_member, std::vector<Advance> advances);
+  void forget(const std::string& group);
+  PassedLoss recent(std::string_view group) const;
+  std::uint64_t total(std::string_view group) const;
+
+ private:
+  struct OfGroup {
+    std::uint64_t total = 0;
+    PassedLoss recent;
+    SteadyTime recent_until{0};
+  };
+  void count(const std::string& group, const Advance& advance, Offset start);
+
+  ServiceContext& context_;
+  std::map<std::string, OfGroup, std::less<>> groups_;
+  std::map<std::pair<std::string, PartitionId>, Offset> counted_below_;  ///< a repeated commit must not count again
+  std::size_t checks_ = 0;                                               ///< under way
+  LineBudget lines_{5, std::chrono::minutes(1)};
+};
+
+}  // namespace sluice::broker
