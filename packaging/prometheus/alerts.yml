@@ -82,22 +82,22 @@ groups:
         annotations:
           summary: "{{ $labels.subject }} has lost jobs. Publish them again, and set keep or raise retention.bytes"
       - alert: QueueHasNewDeadJobs
-        expr: max by (job, queue) (increase(sluice_queue_outcomes_total{outcome="dead"}[15m])) > 0
+        expr: max by (job, queue) (increase(sluice_queue_outcomes_total{outcome="dead"}[15m])) > 0 unless on (job, queue) sluice_queue_muted
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.queue }} has new dead jobs. Peek at them, and then redrive or purge them"
       - alert: QueueHasNoWorker
-        expr: sluice_queue_oldest_seconds{state="ready"} > 300 and on (job, queue) sluice_queue_workers == 0
+        expr: sluice_queue_oldest_seconds{state="ready"} > 300 and on (job, queue) sluice_queue_workers == 0 unless on (job, queue) sluice_queue_muted
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.queue }} has ready jobs. Start a worker"
       - alert: JobRunsForAnHour
-        expr: sluice_queue_oldest_seconds{state="running"} > 3600
+        expr: sluice_queue_oldest_seconds{state="running"} > 3600 unless on (job, queue) sluice_queue_muted
         labels: {severity: warning}
         annotations:
           summary: "A worker of {{ $labels.queue }} may hang. Stop it, and give the queue a timeout"
       - alert: QueueDelaysRetention
-        expr: sluice_queue_held_bytes > 0
+        expr: sluice_queue_held_bytes > 0 unless on (job, queue) sluice_queue_muted
         for: 30m
         labels: {severity: warning}
         annotations:

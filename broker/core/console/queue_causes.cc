@@ -119,7 +119,9 @@ struct QueueCauseList {
            fmt::format("{} ready, and no worker {}. The oldest has waited for {}.", sum_is(jobs.unattended),
                        queue.workers == 0 ? "is there" : "takes those in " + jobs.without_worker,
                        phrase::duration(jobs.oldest_unattended_ms)),
-           fmt::format("Start a worker, or look at its log. {} is for a queue that nobody needs.", command("delete")),
+           fmt::format("Start a worker, or look at its log. {} is for a queue that nobody needs, and {} for one whose "
+                       "workers run only now and then.",
+                       command("delete"), command("mute")),
            {},
            jobs.oldest_unattended_ms >= kLongStallMs});
     else if (stalled_ms() >= (jobs.running == 0 ? kLongStallMs : kLongRunMs) && !has_stopped_reading() &&

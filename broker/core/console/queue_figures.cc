@@ -158,7 +158,8 @@ std::vector<ReportedQueue> reported_queues(const std::vector<QueueFigures>& queu
   order.resize(std::min(order.size(), kMostReportedQueues));
   std::vector<ReportedQueue> reported;
   for (const auto& [rank, queue] : order)
-    reported.push_back({phrase::shortened(queue->name), queue->workers, queue->seen_by(Access::of_administrator())});
+    reported.push_back(
+        {phrase::shortened(queue->name), queue->workers, queue->seen_by(Access::of_administrator()), queue->muted});
   return reported;
 }
 

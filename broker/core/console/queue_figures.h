@@ -78,6 +78,7 @@ struct QueueFigures {
   bool is_reported_here = false;
   std::optional<std::pair<std::ptrdiff_t, std::int32_t>> first_answered = {};  ///< a place in `topics`, and a partition
   std::vector<std::string> recreated = {};                                     ///< see recreated_topics()
+  bool muted = false;
 
   static QueueFigures of(const DescribedQueue& described);
   const JobSums* in_topic(std::string_view topic) const;
@@ -97,6 +98,7 @@ struct ReportedQueue {
   std::string name;
   std::size_t workers = 0;
   JobSums jobs = {};
+  bool muted = false;
 };
 /// The 1,000 queues with most jobs among those that this node reports.
 std::vector<ReportedQueue> reported_queues(const std::vector<QueueFigures>& queues);

@@ -18,7 +18,8 @@ std::vector<Problem> problems_of_queues(const Figures& figures, const Access& ri
     if (!may_see_group(rights, queue.name)) continue;
     const JobSums jobs = queue.seen_by(rights);
     for (const QueueCause& cause : causes_of(queue, jobs)) {
-      if (!cause.is_problem) continue;
+      const bool loses_jobs = cause.code == "lost" || cause.code == "unreadable" || cause.code == "topic_recreated";
+      if (!cause.is_problem || (queue.muted && !loses_jobs)) continue;
       // The other jobs move beside these three.
       const bool is_fault = cause.code != "dead" && cause.code != "long_running" && cause.code != "retention";
       gravest.emplace(std::pair(is_fault, jobs.unfinished()),

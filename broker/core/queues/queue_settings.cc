@@ -145,6 +145,10 @@ constexpr Rule kRules[] = {
     {"paused", "sluice.paused", SettingType::boolean, "true or false", "A paused queue hands out no jobs.",
      [](Text text, Queue& queue) { return read_flag(text, queue.rules.paused); },
      [](const Queue& queue, bool) { return fmt::to_string(queue.rules.paused); }},
+    {"muted", "sluice.muted", SettingType::boolean, "true or false",
+     "The status reports only the losses of a muted queue.",
+     [](Text text, Queue& queue) { return read_flag(text, queue.muted); },
+     [](const Queue& queue, bool) { return fmt::to_string(queue.muted); }},
 };
 
 const Rule* rule_of(Text name) {
@@ -154,6 +158,7 @@ const Rule* rule_of(Text name) {
 }
 
 void set_defaults(Queue& queue) {
+  queue.muted = false;
   if (queue.made_by == WorkerKind::native) {
     queue.from = {};
     queue.rules = {.backoff = {1s, 10s, 1min, 10min, 1h}, .keep = true};
@@ -256,10 +261,12 @@ std::vector<TopicSettingText> describe_queue_settings(const QueueView& view, std
   if (queue.rules.lease == Millis(0)) queue.rules.lease = default_lease;
   const bool kafka = spelling == WorkerKind::kafka;
   std::vector<TopicSettingText> texts;
+  // Earlier releases also list `muted` only if it is set.
   for (const auto& rule : queue_setting::kRules)
-    texts.push_back({std::string(kafka ? rule.kafka_name : rule.name), rule.text(queue, kafka),
-                     !queue.given.contains(rule.name), rule.text(plain, kafka),
-                     kafka ? rule.kafka_type : SettingType::text, rule.help});
+    if (rule.name != "muted" || queue.given.contains(rule.name))
+      texts.push_back({std::string(kafka ? rule.kafka_name : rule.name), rule.text(queue, kafka),
+                       !queue.given.contains(rule.name), rule.text(plain, kafka),
+                       kafka ? rule.kafka_type : SettingType::text, rule.help});
   for (const auto& [stored, value] : queue.given)
     if (queue_setting::is_only_stored(stored))
       texts.push_back({stored, value, false, "", SettingType::text, "Sluice only stores this setting."});

@@ -45,6 +45,7 @@ struct QueueDefinition {
   QueueStart from = {};
   QueueRules rules = {};
   std::uint64_t revision = 0;
+  bool muted = false;
 
   bool exists() const { return phase == QueuePhase::live || phase == QueuePhase::altering; }
 };

@@ -46,6 +46,13 @@ MetricFamily queue_workers(const FamilySource& source) {
   return family;
 }
 
+MetricFamily queue_muted(const FamilySource& source) {
+  MetricFamily family{"sluice_queue_muted", "1 for each queue that an operator has muted.", kGauge, {}};
+  for (const ReportedQueue& queue : source.node.queues)
+    if (queue.muted) add_sample(family, {{"queue", queue.name}}, 1.0);
+  return family;
+}
+
 MetricFamily queue_held_bytes(const FamilySource& source) {
   MetricFamily family{"sluice_queue_held_bytes", "Records that retention would delete without the queue.", kGauge, {}};
   for (const ReportedQueue& queue : source.node.queues)
@@ -84,8 +91,8 @@ MetricFamily queue_unknown_partitions(const FamilySource& source) {
 }  // namespace
 
 void list_queue_families(Families& all) {
-  all.insert(all.end(),
-             {queue_jobs, queue_oldest, queue_workers, queue_held_bytes, queue_outcomes, queue_unknown_partitions});
+  all.insert(all.end(), {queue_jobs, queue_oldest, queue_workers, queue_muted, queue_held_bytes, queue_outcomes,
+                         queue_unknown_partitions});
 }
 
 }  // namespace sluice::broker::metrics

@@ -19,6 +19,7 @@ std::set<RaftGroupId> list_queues(const ServiceContext& context, Figures& into) 
       queue.topics.push_back({topic->name, {.partitions = static_cast<std::uint32_t>(topic->partitions.size())}});
       for (const PartitionPlacement& partition : topic->partitions) groups.insert(partition.group);
     }
+    queue.muted = definition.muted;
     queue.recreated = recreated_topics(context.view, definition);
     queue.is_reported_here = !queue.topics.empty();
   }

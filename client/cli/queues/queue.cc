@@ -68,10 +68,10 @@ Command queue_verbs(Session& session) {
   family.foreign = {{"publish", "jobs are records: `sluice produce TOPIC`"},
                     {"consume", "`sluice work TOPIC --queue NAME -- PROGRAM` does the jobs"},
                     {"bind", "`sluice queue set QUEUE --topic TOPIC` adds a topic"}};
-  family.commands = {queue_create_verb(session), queue_list_verb(session),        queue_describe_verb(session),
-                     queue_set_verb(session),    queue_pause_verb(session, true), queue_pause_verb(session, false),
-                     queue_peek_verb(session),   queue_redrive_verb(session),     queue_purge_verb(session),
-                     queue_delete_verb(session)};
+  family.commands = {queue_create_verb(session),     queue_list_verb(session),        queue_describe_verb(session),
+                     queue_set_verb(session),        queue_pause_verb(session, true), queue_pause_verb(session, false),
+                     queue_peek_verb(session),       queue_redrive_verb(session),     queue_purge_verb(session),
+                     queue_mute_verb(session, true), queue_mute_verb(session, false), queue_delete_verb(session)};
   return family;
 }
 

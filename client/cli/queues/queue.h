@@ -15,6 +15,7 @@ namespace sluice::cli {
 Command queue_create_verb(Session& session);
 Command queue_set_verb(Session& session);
 Command queue_pause_verb(Session& session, bool pauses);
+Command queue_mute_verb(Session& session, bool mutes);
 Command queue_delete_verb(Session& session);
 Command queue_list_verb(Session& session);
 Command queue_describe_verb(Session& session);

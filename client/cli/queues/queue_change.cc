@@ -12,7 +12,8 @@ namespace {
 
 constexpr char kQueueSettingsHelp[] =
     "The settings are from (start, end or an age), lease, attempts (0 is no limit), backoff (the last step repeats), "
-    "timeout, per_key, running, keep, isolation and paused. `sluice queue describe QUEUE --settings` explains each. "
+    "timeout, per_key, running, keep, isolation, paused and muted. `sluice queue describe QUEUE --settings` explains "
+    "each. "
     "per_key is fixed once the queue has a topic.";
 
 struct QueueChangeOptions {
@@ -192,6 +193,23 @@ Command queue_pause_verb(Session& session, bool pauses) {
   verb.examples = {{fmt::format("sluice queue {} mailer", verb.name),
                     pauses ? "the mail server is down" : "the mail server is back"}};
   verb.run = [name, pauses, &session] { return pause_queue(session, *name, pauses); };
+  return verb;
+}
+
+Command queue_mute_verb(Session& session, bool mutes) {
+  auto given = std::make_shared<QueueChangeOptions>();
+  (mutes ? given->settings : given->unset).emplace_back(mutes ? "muted=true" : "muted");
+  Command verb;
+  verb.name = mutes ? "mute" : "unmute";
+  verb.summary = mutes ? "report only the losses of a queue that runs only now and then"
+                       : "report the problems of a muted queue again";
+  verb.details = {
+      "`sluice status` and the alerts leave out a muted queue, except for lost jobs, unreadable records and recreated "
+      "topics. `sluice queue describe` still shows all problems."};
+  verb.arguments = {queue_argument(given->name)};
+  verb.examples = {{fmt::format("sluice queue {} mailer", verb.name),
+                    mutes ? "its workers run only at night" : "its backlog counts again"}};
+  verb.run = [given, &session] { return set_queue(session, *given); };
   return verb;
 }
 

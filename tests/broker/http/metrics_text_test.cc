@@ -142,7 +142,7 @@ TEST(MetricsText, EveryFamilyIsThereOnceWithHelpAndTypeAndUnitsLast) {
   node.dns[{"A", "NOERROR"}] = 1;
   node.access = {{{"PLAIN", 1}}, {{"read", 1}}, {{"corp"}}};
   node.access.mesh_cas = 1;
-  node.queues = {{"mailer"}, {"printer", 0, {.partitions = 2, .answered = 1}}};
+  node.queues = {{"mailer"}, {"printer", 0, {.partitions = 2, .answered = 1}, true}};
   node.problems.resize(1);
   node.groups.signs = {{"billing", 1, 1, 1, 1, 1}};
   node.shards[0].requests = {{"stock.reserve", "1.0", {1}, {1}}};

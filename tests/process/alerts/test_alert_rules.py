@@ -48,6 +48,7 @@ class RealMetrics(AlertSetUp, NodesTest, QueueTest):
         self.machine()
         self.await_whole(self.join(self.machine(shards=1)))
         self.queue("attempts=1", jobs=["a", "b"])
+        self.ok("queue", "mute", "mailer")
         self.drain("exit 1")
         self.ok("consume", "mail", "--group", "billing", "--count", "1")
         self.run_cli("request", "nobody", "x")

@@ -1,4 +1,5 @@
 """The verbs for queues and topics, beside the share consumers and the transactions of Kafka's clients."""
+from broker import wait_until
 from job_queue import QueueTest
 from kafka_shapes import KafkaClient
 from share_member import ShareMember
@@ -23,6 +24,23 @@ class BesideKafka(QueueTest):
         self.ok("diff", "-f", str(file))
         member.fetch(wait_ms=0)
         self.assertIn("share consumers of 'mailer' are running", self.ok("queue", "delete", "mailer", "--yes").err)
+
+    def test_a_muted_queue_reports_only_losses_also_after_a_deployment(self):
+        def problems():
+            return [one["code"] for one in self.run_cli("status", "-o", "json").json()["problems"] if one["code"].startswith("queue_")]
+        self.queue("attempts=1", jobs=["lost"])
+        self.ok("topic", "trim", "mail", "--before", "end", "--yes")
+        self.ok("produce", "mail", "dead")
+        self.run_cli("work", "mail", "--queue", "mailer", "--until-empty", "--", "false")
+        wait_until(lambda: problems() == ["queue_lost", "queue_dead"], "both problems")
+        self.ok("queue", "mute", "mailer")
+        file = self.scratch / "sluice.yaml"
+        file.write_text("owner: shop\nqueues:\n  mailer: {topics: [mail]}\n")
+        self.ok("apply", "-f", str(file))
+        self.assertEqual(self.described()["settings"]["muted"]["value"], "true")
+        wait_until(lambda: problems() == ["queue_lost"], "only the loss")
+        self.ok("queue", "unmute", "mailer")
+        wait_until(lambda: problems() == ["queue_lost", "queue_dead"], "both problems")
 
     def test_each_verb_says_that_a_transaction_holds_jobs_back(self):
         self.queue(jobs=["before"])

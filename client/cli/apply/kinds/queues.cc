@@ -20,6 +20,9 @@ struct WantedQueue {
   broker::QueueDefinition definition{.name = {}, .made_by = broker::WorkerKind::native};
 };
 
+/// Operators set these by hand, and a deployment must not undo that.
+bool is_operators_switch(std::string_view setting) { return setting == "paused" || setting == "muted"; }
+
 void read_queue_member(const Entry& entry, WantedQueue& queue) {
   if (entry.key == "topics" || entry.key == "topic") {
     if (!queue.topics) queue.topics.emplace();
@@ -34,7 +37,9 @@ void read_queue_member(const Entry& entry, WantedQueue& queue) {
   }
   const std::size_t mistakes = entry.findings->mistake_count;
   const broker::TopicSettingChange setting{
-      entry.key, {}, entry.key == "keep" || entry.key == "paused" ? fmt::format("{}", entry.truth()) : entry.joined()};
+      entry.key,
+      {},
+      entry.key == "keep" || is_operators_switch(entry.key) ? fmt::format("{}", entry.truth()) : entry.joined()};
   if (entry.findings->mistake_count != mistakes) return;
   if (const auto changed = broker::change_queue_settings(queue.definition, {&setting, 1}, false))
     queue.definition = *changed;
@@ -70,7 +75,7 @@ std::vector<SettingChange> plan_queue_settings(Plan& plan, Change& change, const
   broker::GivenQueueSettings rest = settings_for(wanted, told);
   for (const SettingInfo& present : told.settings) {
     const auto given = rest.extract(present.name);
-    if (given ? given.mapped() == present.value : present.is_default || present.name == "paused") continue;
+    if (given ? given.mapped() == present.value : present.is_default || is_operators_switch(present.name)) continue;
     const std::string after = given ? given.mapped() : present.default_value;
     settings.push_back({present.name, given ? std::optional(after) : std::nullopt});
     change.compare(present.name, present.value, given ? after : after + " (default)");
@@ -80,7 +85,8 @@ std::vector<SettingChange> plan_queue_settings(Plan& plan, Change& change, const
                                            present.value));
     if (present.name == "from" && present.is_default && is_kafkas(told) && !told.queue.topics.empty())
       change.details.emplace_back(
-          "a share consumer has created the queue, so the records from before that are no jobs");
+          "a share consumer has created the queue, so the records from before that are no jobs. To run all records "
+          "from the start, stop the workers and delete the queue first");
     if (present.name == broker::kKeepSetting && after == "false" && wanted.definition.rules.per_key == 0)
       change.risks.push_back(fmt::format("without keep, retention deletes unread and dead jobs (the queue has {})",
                                          jobs_text(told.queue)));
