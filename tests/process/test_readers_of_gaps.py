@@ -200,6 +200,9 @@ class Transactions(ReadersTest):
         whole = self.ok("backup", str(self.scratch / "whole"), "--output", "json")
         self.assertNotIn("held_back", whole.json())
         self.assertNotIn("transaction", whole.err)
+        self.assertEqual(self.ok("backup", str(self.backup), "--verify", "--output", "json").json()["held_back"], held.json()["held_back"])
+        self.ok("topic", "delete", "t", "--yes")
+        self.assertIn("lacks 2 offsets of 't' partition 0", self.ok("restore", str(self.backup)).err)
 
     def test_the_verbs_of_keys_point_to_an_open_transaction(self):
         writer, hint = self.transact("t"), "`sluice transaction list`"

@@ -197,40 +197,34 @@ Outcome drop_gone(const Session& session, const Admin& admin, const std::vector<
   return {};
 }
 
-/// Warns of the held offsets that the finished backup lacks, and returns them for its JSON.
-ordered_json warn_of_held(const Session& session, const Backup& backup, const HeldRanges& held) {
-  auto lacking = ordered_json::array();
-  for (const BackupTopic& topic : backup.topics) {
+void store_held(const HeldRanges& held, Backup& backup) {
+  for (BackupTopic& topic : backup.topics) {
     if (!held.contains(topic.name)) continue;
     for (const auto& [index, range] : held.at(topic.name)) {
+      BackupPartition& partition = topic.partitions[static_cast<std::size_t>(index)];
       // The copy of a compacted partition reads on if the transaction ends meanwhile.
-      const std::int64_t from = std::max(range.start, topic.partitions[static_cast<std::size_t>(index)].end);
-      if (from >= range.end) continue;
-      const auto offsets = static_cast<std::uint64_t>(range.end - from);
-      session.note(fmt::format(
-          "warning: the backup lacks {} of '{}' partition {}, from offset {} on, because of an open transaction",
-          count_of(offsets, "offset"), topic.name, index, from));
-      lacking.push_back({{"topic", topic.name}, {"partition", index}, {"from", from}, {"offsets", offsets}});
+      partition.held_from = std::max(range.start, partition.end);
+      partition.held_to = range.end;
     }
   }
-  if (!lacking.empty())
-    session.note(
-        "committed records may be among them, and a restored group does not write those again. `sluice transaction "
-        "list` shows the open transactions; back up again when they have ended");
-  return lacking;
 }
 
-int finish(const Session& session, const BackupOptions& given, const Backup& backup, const HeldRanges& held) {
+int print_backup_json(const Session& session, const BackupOptions& given, const Backup& backup,
+                      const ordered_json& lacking) {
+  ordered_json told = backup_json(given.directory, backup);
+  if (!lacking.empty()) told["held_back"] = lacking;
+  return session.print(json_text(told));
+}
+
+int finish(const Session& session, const BackupOptions& given, const Backup& backup) {
   const auto in_memory = std::ranges::count_if(backup.topics, &BackupTopic::memory);
   if (in_memory != 0)
     session.note(fmt::format("of {} only the settings are in it, and no records",
                              count_of(static_cast<std::uint64_t>(in_memory), "memory topic")));
-  const ordered_json lacking = warn_of_held(session, backup, held);
-  if (given.output == "json") {
-    ordered_json told = backup_json(given.directory, backup);
-    if (!lacking.empty()) told["held_back"] = lacking;
-    return session.print(json_text(told));
-  }
+  const ordered_json lacking = warn_of_held(session, backup);
+  if (!lacking.empty())
+    session.note("`sluice transaction list` shows the open transactions; back up again when they have ended");
+  if (given.output == "json") return print_backup_json(session, given, backup, lacking);
   return session.print(fmt::format("{} with {} {} in {} ({}, checked){}\n", count_of(backup.topics.size(), "topic"),
                                    count_of(backup.records(), "record"), backup.topics.size() == 1 ? "is" : "are",
                                    path_text(given.directory), size_text(backup.bytes()), other_parts_text(backup)));
@@ -352,8 +346,9 @@ int back_up(Session& session, const BackupOptions& given) {
       session.note(fmt::format("{} of '{}' {} deleted meanwhile, and {} not in the backup", count_of(records, "record"),
                                name, records == 1 ? "was" : "were", records == 1 ? "is" : "are"));
   lower_positions(backup);
+  store_held(held, backup);
   if (auto problem = target.keep()) return failed(*problem);
-  return finish(session, given, backup, held);
+  return finish(session, given, backup);
 }
 
 int verify(Session& session, const BackupOptions& given) {
@@ -369,7 +364,8 @@ int verify(Session& session, const BackupOptions& given) {
   for (const Problem& problem : found.problems) (void)session.complain(problem.what, problem.next);
   if (!found.problems.empty()) return kFailed;
   for (const std::string& warning : found.warnings) session.note(warning);
-  if (given.output == "json") return session.print(json_text(backup_json(given.directory, backup)));
+  const ordered_json lacking = warn_of_held(session, backup);
+  if (given.output == "json") return print_backup_json(session, given, backup, lacking);
   if (session.terminal.err)
     session.note(fmt::format("the backup of {} is whole{}", moment_text(backup.time_ms), other_parts_text(backup)));
   return session.print(backup_table(backup, session.terminal.colour_out));

@@ -71,6 +71,23 @@ BackupCheck check_backup(const std::filesystem::path& directory, const Backup& b
   return found;
 }
 
+nlohmann::ordered_json warn_of_held(const Session& session, const Backup& backup) {
+  auto lacking = nlohmann::ordered_json::array();
+  for (const BackupTopic& topic : backup.topics)
+    for (std::size_t index = 0; index < topic.partitions.size(); ++index) {
+      const BackupPartition& one = topic.partitions[index];
+      if (one.held_from >= one.held_to) continue;
+      const auto offsets = static_cast<std::uint64_t>(one.held_to - one.held_from);
+      session.note(fmt::format(
+          "warning: the backup lacks {} of '{}' partition {}, from offset {} on, because of an open transaction",
+          count_of(offsets, "offset"), topic.name, index, one.held_from));
+      lacking.push_back({{"topic", topic.name}, {"partition", index}, {"from", one.held_from}, {"offsets", offsets}});
+    }
+  if (!lacking.empty())
+    session.note("committed records may be among them, and a restored group does not write those again");
+  return lacking;
+}
+
 std::string backup_table(const Backup& backup, bool colour) {
   std::vector<std::vector<std::string>> rows;
   for (const BackupTopic& topic : backup.topics)

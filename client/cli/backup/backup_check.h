@@ -3,10 +3,12 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <nlohmann/json_fwd.hpp>
 #include <vector>
 
 #include "client/cli/backup/backup_manifest.h"
 #include "client/cli/base/crew.h"
+#include "client/cli/base/session.h"
 
 namespace sluice::cli {
 
@@ -17,6 +19,9 @@ struct BackupCheck {
 };
 /// `now_ms` is the time from which the age of records counts.
 BackupCheck check_backup(const std::filesystem::path& directory, const Backup& backup, std::int64_t now_ms, Crew& crew);
+
+/// Warns of the offsets that open transactions have kept out of the backup, and returns them as a list.
+nlohmann::ordered_json warn_of_held(const Session& session, const Backup& backup);
 
 /// Returns a table of the backup's topics for people.
 std::string backup_table(const Backup& backup, bool colour);

@@ -43,6 +43,10 @@ ordered_json to_json(const BackupTopic& topic) {
                           {"bytes", partition.bytes},
                           {"crc32c", fmt::format("{:08x}", partition.crc)}});
     if (partition.gaps != 0) partitions.back()["gaps"] = partition.gaps;
+    if (partition.held_from < partition.held_to) {
+      partitions.back()["held_from"] = partition.held_from;
+      partitions.back()["held_to"] = partition.held_to;
+    }
   }
   ordered_json told = {{"name", topic.name},
                        {"storage", topic.memory ? "memory" : "log"},
@@ -89,6 +93,8 @@ BackupPartition partition_from(const json& from) {
   partition.gaps = from.value("gaps", std::int64_t{0});
   if (partition.gaps < 0 || (partition.gaps > 0 && partition.gaps >= partition.end - partition.start))
     throw fmt::format("a partition from {} to {} can't have {} gaps", partition.start, partition.end, partition.gaps);
+  partition.held_from = std::max(partition.end, from.value("held_from", std::int64_t{0}));
+  partition.held_to = from.value("held_to", std::int64_t{0});
   return partition;
 }
 BackupTopic topic_from(const json& from) {

@@ -14,6 +14,7 @@
 // which may be the default. A partition has the records from `start` to just before `end`;
 // `bytes` and `crc32c` are those of its file. The partitions of a memory topic have no records.
 // Offsets without a record make it `format` 2, and their partition has their number as "gaps". A record is last.
+// A partition that ends before an open transaction has the missing offsets as "held_from" and "held_to".
 // A topic with schemas also has "schemas": [{"part": "value", "name": "order.proto", "message": "", "texts": ["..."]}].
 // A muted group also has `"muted": true`.
 // `groups` is missing in backups of early releases. With --all, `platform_crc32c` is the CRC of platform.json.
@@ -48,7 +49,8 @@ struct BackupPartition {
   std::int64_t start = 0, end = 0;
   std::uint64_t bytes = 0;
   std::uint32_t crc = 0;
-  std::int64_t gaps = 0;  ///< the number of offsets without a record
+  std::int64_t gaps = 0;                    ///< the number of offsets without a record
+  std::int64_t held_from = 0, held_to = 0;  ///< an open transaction has kept these offsets out of the backup
   std::uint64_t records() const { return static_cast<std::uint64_t>(end - start - gaps); }
 };
 struct BackupTopic {

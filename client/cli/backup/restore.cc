@@ -306,6 +306,7 @@ int restore(Session& session, const RestoreOptions& given) {
   if (!found.problems.empty()) return refused(found.problems.front());
   warn_of_old(session, found);
   for (const std::string& warning : found.warnings) session.note(warning);
+  warn_of_held(session, backup);
   if (given.dry_run) {
     if (given.output == "json") return session.print(json_text(backup_json(given.directory, backup)));
     session.note(fmt::format("this would be restored{}:", other_parts_text(backup)));
