@@ -59,6 +59,11 @@ struct Partition {
   /// Of a memory topic: its settings changed.
   void set_memory_bound();
   std::uint64_t size_bytes() const { return memory ? memory->log.size_bytes() : log->size_bytes(); }
+  /// Whether some offsets may have no readable record.
+  bool has_gaps() const {
+    const Offset start = state.start_offset();
+    return state.has_gaps() || (log && (log->compaction().clean_end > start || log->compaction().filled_below > start));
+  }
   /// The approximate time of the newest record; -1: there is none. No file is read.
   std::int64_t newest_ms() const;
   // As the functions of PartitionLog. All that a log in memory has may be seen: it needs no limit.

@@ -109,6 +109,7 @@ struct CompactionState {
   Offset clean_end{0};               ///< no key has two records below it
   Offset purged_below{0};            ///< the offset behind the last purged tombstone or abort marker
   std::vector<PassNote> notes = {};  ///< oldest first; of the passes that have left something to purge
+  Offset filled_below{0};            ///< repairs and copies may have left gaps below it. Only figures use it
   friend bool operator==(const CompactionState&, const CompactionState&) = default;
 };
 

@@ -170,6 +170,16 @@ class Transactions(ReadersTest):
         wait_until(lambda: b"at most" in self.ok("queue", "list").out, "the ready jobs")
         self.assertRegex(self.ok("queue", "describe", "q").out, rb"at most \d ready")
         self.assertTrue(self.api.read("queues")["jobs"]["has_gaps"])
+        self.assertTrue(self.ok("queue", "list", "-o", "json").json()[0]["has_gaps"])
+        self.assertIn("at most", self.api.post("queue/purge", name="q", plan=True)["effects"][0])
+
+    def test_trims_and_deletions_tell_of_markers_and_open_transactions(self):
+        self.transact("t")
+        self.assertTrue(self.ok("topic", "trim", "t", "--before", "end", "--dry-run", "--output", "json").json()["has_gaps"])
+        self.assertNotIn("transaction", str(self.api.post("topic/trim", name="t", offset=1, partition=0)["effects"]))
+        self.ok("produce", "t", "7")
+        for call, more in ("topic/trim", {"offset": 7, "partition": 0}), ("topic/delete", {}):
+            self.assertRegex(str(self.api.post(call, name="t", **more)["effects"]), "An open transaction.* loses records")
 
     def test_counts_are_upper_bounds_while_the_log_has_markers(self):
         self.transact("t").abort_transaction(30)

@@ -38,6 +38,7 @@ export interface Totals {
   lag: number | null;
   groups_with_unknown_lag: number;
   topics_with_unknown_rate: number;
+  has_gaps: boolean;
   records_in_per_second: number;
   bytes_in_per_second: number;
   bytes_out_per_second: number;

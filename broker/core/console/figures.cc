@@ -182,6 +182,7 @@ Totals totals_of(const Figures& figures) {
   for (const TopicFigures& topic : figures.topics) {
     if (topic.internal) continue;
     ++totals.topics;
+    totals.has_gaps |= topic.has_gaps;
     totals.without_rates += topic.has_rates ? 0 : 1;
     totals.partitions += topic.partitions;
     totals.records_a_second += topic.records_a_second;

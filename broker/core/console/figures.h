@@ -170,6 +170,7 @@ struct Totals {
   const TopicFigures* fastest = nullptr;     ///< the topic that grows fastest on the disk
   const pb::NodeFigures* fullest = nullptr;  ///< the node with the least free space
   std::uint64_t write_p99_us = 0;
+  bool has_gaps = false;  ///< `records_a_second` is an upper bound
 
   /// The fullest node decides. nullopt: the topics don't grow.
   std::optional<Millis> until_full() const;

@@ -22,6 +22,7 @@ struct QueueSummary {
   std::int64_t oldest_ready_ms = 0;
   std::size_t workers = 0;
   bool incomplete = false;  ///< a leader has not answered
+  bool has_gaps = false;    ///< `ready` is an upper bound
 };
 
 struct DescribedQueue {

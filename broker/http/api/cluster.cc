@@ -50,6 +50,7 @@ void add_totals(const Figures& figures, JsonText& into) {
             {"lag", figures.has_all_groups ? JsonText(lag) : JsonText()},
             {"groups_with_unknown_lag", std::ranges::count(figures.groups, false, &GroupFigures::has_known_lag)},
             {"topics_with_unknown_rate", totals.without_rates},
+            {"has_gaps", totals.has_gaps},
             {"records_in_per_second", totals.records_a_second},
             {"bytes_in_per_second", totals.bytes_a_second},
             {"bytes_out_per_second", figures.fetched_a_second},

@@ -74,7 +74,11 @@ struct JobChange {
                                : chosen.states == JobChoice::States::waiting
                                    ? std::pair("waiting", sums.waiting)
                                    : std::pair("ready, waiting and blocked", sums.ready + sums.waiting + sums.blocked);
-    return fmt::format("all {} jobs ({}{} at the moment)", kind, sums.incomplete ? "at least " : "",
+    const bool has_gaps = sums.has_gaps && chosen.states == JobChoice::States::alive;
+    return fmt::format("all {} jobs ({}{} at the moment)", kind,
+                       sums.incomplete ? "at least "
+                       : has_gaps      ? "at most "
+                                       : "",
                        phrase::number(static_cast<std::int64_t>(count)));
   }
 

@@ -1,6 +1,8 @@
 // Topics are created, changed, trimmed and deleted.
 #include <fmt/core.h>
 
+#include <set>
+
 #include "broker/api/topic_api.h"
 #include "broker/core/console/phrases.h"
 #include "broker/core/topics/telemetry_share.h"
@@ -30,6 +32,31 @@ Result<void> first_outcome(const std::vector<Outcome>& outcomes) {
   return {};
 }
 
+/// The words before a number of offsets that stands for records.
+std::string bound_in(const Figures& figures, const std::string& topic) {
+  const TopicFigures* const sums = figures.topic(topic);
+  return sums != nullptr && sums->has_gaps ? "at most " : "";
+}
+
+/// `deleted_below(partition)` is the new start. The figures have no id for a transaction of the last few seconds.
+template <class DeletedBelow>
+void add_transactions(const ApiCall& call, const Figures& figures, const std::string& topic, Plan& plan,
+                      DeletedBelow deleted_below) {
+  const TopicFigures* const sums = figures.topic(topic);
+  if (sums == nullptr) return;
+  std::set<std::string> ids;
+  std::int32_t index = 0;
+  for (const PartitionFigures& one : figures.partitions_of(*sums)) {
+    if (one.stable >= deleted_below(index++) || one.open_producer.value < 0) continue;
+    const auto known = figures.transactions.find(one.open_producer);
+    ids.insert(known == figures.transactions.end() ? std::string() : known->second->seen_by(call.rights()).id);
+  }
+  for (const std::string& id : ids)
+    plan.effects.push_back(
+        fmt::format("An open transaction{} loses records, so readers get only a part of it if it commits.",
+                    id.empty() ? id : fmt::format(" ({})", phrase::shortened(id))));
+}
+
 /// `missed(position)` is the number of records that a group will never get.
 template <class Missed>
 void add_readers(const ApiCall& call, const Figures& figures, const std::string& topic, Plan& plan, Missed missed) {
@@ -39,8 +66,8 @@ void add_readers(const ApiCall& call, const Figures& figures, const std::string&
          std::ranges::equal_range(group.positions, topic, {}, &PositionFigures::topic))
       records += missed(position);
     if (records > 0 && may_see_group(call.rights(), group.id))
-      plan.effects.push_back(
-          fmt::format("Group {} has not read {} of them.", group.id, phrase::count(records, "record")));
+      plan.effects.push_back(fmt::format("Group {} has not read {} of them.", group.id,
+                                         bound_in(figures, topic) + phrase::count(records, "record")));
   }
   if (const TopicFigures* const sums = figures.topic(topic);
       !figures.has_all_groups || (sums != nullptr && !sums->known))
@@ -53,7 +80,8 @@ void add_queues(const ApiCall& call, const Figures& figures, const std::string& 
     if (const JobSums* const jobs = queue.in_topic(topic);
         jobs != nullptr && jobs->unfinished() > 0 && may_see_group(call.rights(), queue.name))
       plan.effects.push_back(fmt::format("Queue {} has {} in the topic. {}", queue.name,
-                                         phrase::count(jobs->unfinished(), "unfinished job"), fate));
+                                         bound_in(figures, topic) + phrase::count(jobs->unfinished(), "unfinished job"),
+                                         fate));
 }
 
 void add_bucket(const ApiCall& call, const std::string& topic, Plan& plan, std::string_view fate) {
@@ -70,18 +98,19 @@ const TopicInfo* own_topic_for(ApiCall& call, Operation operation, const std::st
 
 void trim_to(const ApiCallPtr& call, const PlanPtr& plan, const std::string& name, std::vector<DeleteRecordsPart> parts,
              const std::vector<PartitionFigures>& ranges) {
-  std::map<std::int32_t, std::int64_t> starts;
-  for (std::size_t nth = 0; nth < parts.size(); ++nth) {
-    const std::int64_t start = starts[parts[nth].partition.value] = plan->offsets[nth];
-    parts[nth].before = Offset(start);
-    if (start > ranges[nth].start)
-      plan->effects.push_back(fmt::format(
-          "Partition {} loses {} for good, and begins at offset {}.", parts[nth].partition.value,
-          phrase::count(static_cast<std::uint64_t>(start - ranges[nth].start), "record"), phrase::number(start)));
-  }
-  if (plan->effects.empty()) plan->effects = {"No record is deleted."};
-  call->console.figures(true, [call, plan, name, parts = std::move(parts),
-                               starts = std::move(starts)](const FiguresPtr& figures) mutable {
+  call->console.figures(true, [call, plan, name, ranges, parts = std::move(parts)](const FiguresPtr& figures) mutable {
+    std::map<std::int32_t, std::int64_t> starts;
+    for (std::size_t nth = 0; nth < parts.size(); ++nth) {
+      const std::int64_t start = starts[parts[nth].partition.value] = plan->offsets[nth];
+      parts[nth].before = Offset(start);
+      if (start > ranges[nth].start)
+        plan->effects.push_back(fmt::format(
+            "Partition {} loses {}{} for good, and begins at offset {}.", parts[nth].partition.value,
+            bound_in(*figures, name), phrase::count(static_cast<std::uint64_t>(start - ranges[nth].start), "record"),
+            phrase::number(start)));
+    }
+    if (plan->effects.empty()) plan->effects = {"No record is deleted."};
+    add_transactions(*call, *figures, name, *plan, [&](std::int32_t partition) { return starts[partition]; });
     add_readers(*call, *figures, name, *plan, [&](const PositionFigures& one) {
       return one.position < 0
                  ? 0
@@ -226,6 +255,7 @@ void post_topic_delete(const ApiCallPtr& call) {
                                  bound + phrase::count(sums.records, "record"), size_text(sums.bytes))};
     add_readers(*call, *figures, name, *plan, [](const PositionFigures& one) { return one.lag().value_or(0); });
     add_queues(*call, *figures, name, *plan, "It loses them.");
+    add_transactions(*call, *figures, name, *plan, [](std::int32_t) { return INT64_MAX; });
     add_bucket(*call, name, *plan, "All its objects are lost.");
     if (sums.newest_ms >= 0)
       plan->effects.push_back(

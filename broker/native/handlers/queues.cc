@@ -41,6 +41,7 @@ void fill(wire::QueueEntry& into, const QueueSummary& queue) {
   into.set_workers(queue.workers);
   into.set_paused(queue.paused);
   into.set_incomplete(queue.incomplete);
+  into.set_has_gaps(queue.has_gaps);
   wire::JobFigures& jobs = *into.mutable_jobs();
   jobs.set_ready(queue.ready);
   jobs.set_running(queue.running);

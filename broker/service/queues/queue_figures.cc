@@ -70,6 +70,7 @@ class QueueCensus : public std::enable_shared_from_this<QueueCensus> {
     if (queue == queues.end() || !topic || !queue->second.topics.contains(*topic)) return;
     QueueSummary& sum = queue->second.summary;
     sum.ready += led.ready();
+    sum.has_gaps |= led.has_gaps();
     sum.running += led.running();
     sum.waiting += led.waiting();
     sum.blocked += led.blocked();

@@ -39,7 +39,6 @@ LogFigures figures_in_replica(Shard& shard, Replica& replica, const WantedLog& l
     partition = *served;
   }
   const PartitionState& state = partition->state;
-  const bool was_compacted = partition->log && partition->log->compaction().clean_end > state.start_offset();
   return {.error = std::nullopt,
           .start = state.start_offset(),
           .end = state.end_offset(),
@@ -51,7 +50,7 @@ LogFigures figures_in_replica(Shard& shard, Replica& replica, const WantedLog& l
           .oldest = state.oldest_transaction(),
           .transaction_start = log.producer.value < 0 ? Offset(-1) : transaction_start_of(state, log.producer),
           .term = replica.leadership().term,
-          .has_gaps = state.has_gaps() || was_compacted};
+          .has_gaps = partition->has_gaps()};
 }
 
 }  // namespace

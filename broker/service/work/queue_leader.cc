@@ -329,6 +329,7 @@ void QueueLeader::add_figures(pb::LedQueue& into) {
   const Partition& led = partition();
   drop_lost_jobs(time);
   add_board_figures(board_, options(), end(), time.wall_ms, into);
+  into.set_has_gaps(into.ready() != 0 && led.has_gaps());
   if (unread_since_ms_ && into.unread() != 0)
     into.set_oldest_ready_ms(std::max(into.oldest_ready_ms(), time.wall_ms - *unread_since_ms_));
   const SteadyTime steady = shard_.context.clock.steady();

@@ -142,13 +142,15 @@ void Repair::fill(Offset to) {
   while (at_ < to) {
     const Offset next = at_.plus(std::min(to.value - at_.value, kMostFillerOffsets));
     writer_from(at_).fill(next, state_.epoch_at(next.plus(-1)).value_or(epoch_));
-    at_ = next;
+    filled_below_ = at_ = next;
   }
 }
 
 /// The new segments may have records that the own passes had removed. So compaction begins anew.
 void Repair::replace_segments() {
-  log_.set_compaction({.purged_below = log_.purged_below() > at_ ? log_.purged_below() : purged_below_});
+  log_.set_compaction(
+      {.purged_below = log_.purged_below() > at_ ? log_.purged_below() : purged_below_,
+       .filled_below = std::max({filled_below_, log_.compaction().filled_below, log_.compaction().clean_end})});
   for (const storage::StoredSegment& segment : std::exchange(written_, {})) log_.replace(segment.state, segment.next);
   site_.stats.repaired_bytes += search_.fetched_bytes();
   site_.stats.trimmed_offsets += trimmed_offsets_;

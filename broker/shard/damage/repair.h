@@ -68,6 +68,7 @@ class Repair {
   Offset least_purged_;  ///< by the suppliers so far
   Offset purged_below_;  ///< of the new log up to `at_`
   std::uint64_t trimmed_offsets_ = 0;
+  Offset filled_below_{0};
 };
 
 }  // namespace sluice::broker

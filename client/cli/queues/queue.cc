@@ -45,6 +45,7 @@ std::string jobs_text(const QueueInfo& queue) {
         std::pair(jobs.blocked, "blocked"), std::pair(jobs.dead, "dead")})
     if (count != 0) text += fmt::format("{}{} {}", text.empty() ? "" : ", ", count_text(count), state);
   if (!queue.complete) return text.empty() ? "an unknown number" : "at least " + text;
+  if (queue.has_gaps && jobs.ready != 0) return "at most " + text;
   return text.empty() ? "no jobs" : text;
 }
 

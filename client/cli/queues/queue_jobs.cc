@@ -69,7 +69,9 @@ int change_jobs(Session& session, const QueueJobsOptions& given) {
   if (!given.yes) {
     const auto told = admin.describe_queue(given.name, session.timeout()).get();
     if (!told) return complain_of_queue(session, given.attempt(), given.name, told.error());
-    const QueueInfo chosen{.jobs = chosen_job_counts(given, told->queue.jobs), .complete = told->queue.complete};
+    const QueueInfo chosen{.jobs = chosen_job_counts(given, told->queue.jobs),
+                           .complete = told->queue.complete,
+                           .has_gaps = told->queue.has_gaps};
     if (!given.job && chosen.complete && !has_jobs(chosen.jobs)) return report_changed_jobs(session, given, 0);
     const std::string jobs = given.job
                                  ? fmt::format("the job {} of '{}'", visible(*given.job), visible(given.name))

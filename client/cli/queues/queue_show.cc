@@ -5,8 +5,6 @@
 #include <algorithm>
 #include <memory>
 #include <nlohmann/json.hpp>
-#include <set>
-#include <span>
 
 #include "client/cli/base/figures.h"
 #include "client/cli/base/help.h"
@@ -41,6 +39,7 @@ ordered_json queue_info_json(const QueueInfo& queue) {
   ordered_json json = {
       {"queue", queue.name}, {"topics", queue.topics}, {"paused", queue.paused}, {"complete", queue.complete}};
   json.update(job_counts_json(queue.jobs));
+  if (queue.has_gaps) json["has_gaps"] = true;
   return json;
 }
 
@@ -58,24 +57,7 @@ std::string queue_notes_text(const QueueInfo& queue, const HeldRecords& held) {
   return fmt::format("{}", fmt::join(notes, ", "));
 }
 
-/// The queues whose number of ready jobs is an upper bound, because it includes unread offsets of a topic with gaps.
-std::set<std::string> queues_with_gaps(const Admin& admin, std::span<const QueueInfo> queues) {
-  std::set<std::string> topics, found;
-  for (const QueueInfo& queue : queues)
-    if (queue.complete && queue.jobs.ready != 0) topics.insert(queue.topics.begin(), queue.topics.end());
-  if (topics.empty()) return found;
-  if (const auto usages = admin.topic_usage({topics.begin(), topics.end()}, kBacklogPatience).get())
-    for (const TopicUsage& usage : *usages)
-      if (!usage.has_gaps) topics.erase(usage.name);
-  for (const QueueInfo& queue : queues)
-    if (queue.complete && queue.jobs.ready != 0 &&
-        std::ranges::any_of(queue.topics, [&](const std::string& topic) { return topics.contains(topic); }))
-      found.insert(queue.name);
-  return found;
-}
-
-std::string queue_list_table(const std::vector<QueueInfo>& queues, const std::set<std::string>& with_gaps,
-                             const HeldRecords& held, bool colour) {
+std::string queue_list_table(const std::vector<QueueInfo>& queues, const HeldRecords& held, bool colour) {
   std::vector<Column> columns = {{"QUEUE"},      {"READY", true},  {"RUNNING", true}, {"WAITING", true},
                                  {"DEAD", true}, {"OLDEST", true}, {"WORKERS", true}};
   const bool has_notes =
@@ -83,7 +65,7 @@ std::string queue_list_table(const std::vector<QueueInfo>& queues, const std::se
   if (has_notes) columns.push_back({"NOTES"});
   std::vector<std::vector<std::string>> rows;
   for (const QueueInfo& one : queues) {
-    rows.push_back({visible(one.name), at_most_if(with_gaps.contains(one.name)) + count_text(one.jobs.ready),
+    rows.push_back({visible(one.name), at_most_if(one.has_gaps && one.complete) + count_text(one.jobs.ready),
                     count_text(one.jobs.running), count_text(one.jobs.waiting), count_text(one.jobs.dead),
                     oldest_job_text(one.jobs), count_text(one.workers)});
     if (has_notes) rows.back().push_back(queue_notes_text(one, held));
@@ -105,9 +87,7 @@ int list_queues(Session& session, const QueueShowOptions& given) {
     }
     return session.print(queue_json_text(json));
   }
-  if (!queues->empty())
-    return session.print(
-        queue_list_table(*queues, queues_with_gaps(client->admin(), *queues), held, session.terminal.colour_out));
+  if (!queues->empty()) return session.print(queue_list_table(*queues, held, session.terminal.colour_out));
   session.note(fmt::format("there is no queue{} that you may see; `sluice work` or `sluice queue create` makes one",
                            given.topic.empty() ? "" : " of this topic"));
   return kDone;
@@ -147,11 +127,11 @@ ordered_json queue_description_json(const QueueDescription& told) {
   return json;
 }
 
-std::string queue_facts_text(const QueueDescription& told, bool gaps) {
+std::string queue_facts_text(const QueueDescription& told) {
   constexpr std::size_t kValues = 10;  ///< the column where the values begin
   std::string text = fmt::format(
       "queue     {}{}\njobs      {}\nso far    {}{} done, {} retried, {} purged, {} expired, {} lost\nworkers   {}\n",
-      visible(told.queue.name), told.queue.paused ? " (paused)" : "", at_most_if(gaps) + jobs_text(told.queue),
+      visible(told.queue.name), told.queue.paused ? " (paused)" : "", jobs_text(told.queue),
       told.queue.complete ? "" : "at least ", count_text(told.done), count_text(told.retried), count_text(told.purged),
       count_text(told.expired), count_text(told.queue.jobs.lost), count_text(told.queue.workers));
   std::string settings;
@@ -204,7 +184,7 @@ int describe_queue(Session& session, const QueueShowOptions& given) {
     return session.print(queue_json_text(json));
   }
   const bool colour = session.terminal.colour_out;
-  std::string text = queue_facts_text(*told, !queues_with_gaps(client->admin(), {&told->queue, 1}).empty());
+  std::string text = queue_facts_text(*told);
   if (!told->partitions.empty()) text += "\n" + queue_partitions_table(*told, colour);
   if (!told->workers.empty()) text += "\n" + queue_workers_table(*told, colour);
   if (!given.settings) return session.print(text);

@@ -125,10 +125,11 @@ int Trimming::report(bool done) const {
                             {"start", piece.start},
                             {"new_start", piece.new_start},
                             {"records", piece.records()}});
-    const ordered_json all = {{"topic", given_.name},
-                              {"deleted", done},
-                              {"records", records_of(pieces_)},
-                              {"partitions", std::move(partitions)}};
+    ordered_json all = {{"topic", given_.name},
+                        {"deleted", done},
+                        {"records", records_of(pieces_)},
+                        {"partitions", std::move(partitions)}};
+    if (!bound_.empty()) all["has_gaps"] = true;
     return session_.print(all.dump(2) + "\n");
   }
   if (!given_.dry_run) {

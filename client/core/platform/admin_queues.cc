@@ -24,7 +24,8 @@ JobCounts counts_of(const told::JobFigures& jobs) {
 }
 
 QueueInfo info_of(const told::QueueEntry& entry) {
-  QueueInfo info{entry.name(), {}, counts_of(entry.jobs()), entry.workers(), entry.paused(), !entry.incomplete()};
+  QueueInfo info{entry.name(),    {}, counts_of(entry.jobs()), entry.workers(), entry.paused(), !entry.incomplete(),
+                 entry.has_gaps()};
   for (const std::string& topic : entry.topics()) info.topics.push_back(topic);
   return info;
 }

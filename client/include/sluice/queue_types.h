@@ -43,7 +43,8 @@ struct QueueInfo {
   JobCounts jobs = {};
   std::uint64_t workers = 0;
   bool paused = false;
-  bool complete = true;  ///< false = the leader of a partition has not answered
+  bool complete = true;   ///< false = the leader of a partition has not answered
+  bool has_gaps = false;  ///< `jobs.ready` is an upper bound, because some offsets may have no record
 };
 /// Everything that is known about a queue.
 struct QueueDescription {

@@ -86,4 +86,6 @@ class Damage(QueueTest):
         self.assertEqual(self.ok("consume", "t").lines(), ["first", "last"])
         self.assertEqual(clients.values(self.node, "t"), [b"first", b"last"])
         self.ok(*trim, "--partition", "0", "--before", "1", "--yes")
+        self.node.restart()
+        self.assertIn(b"at most 2", self.ok("topic", "list").out)
         self.assertEqual(self.ok("consume", "t").lines(), ["last"])

@@ -12,7 +12,7 @@ function Tiles({ totals }: { totals: Totals }) {
   const { disk } = totals;
   return (
     <div class="tiles">
-      <Tile label="In" link={href("topics", { sort: "rate" })} note={size(totals.bytes_in_per_second) + "/s" + (totals.topics_with_unknown_rate ? `, ${count(totals.topics_with_unknown_rate, "topic")} unknown` : "")} unit="records/s">{decimal(totals.records_in_per_second)}</Tile>
+      <Tile label={totals.has_gaps ? "In, at most" : "In"} link={href("topics", { sort: "rate" })} note={size(totals.bytes_in_per_second) + "/s" + (totals.topics_with_unknown_rate ? `, ${count(totals.topics_with_unknown_rate, "topic")} unknown` : "")} unit="records/s">{decimal(totals.records_in_per_second)}</Tile>
       <Tile label="Out">{size(totals.bytes_out_per_second)}/s</Tile>
       <Tile label="Lag" link={href("groups", { sort: "lag" })} note={totals.lag === null ? "groups are not served" : count(totals.groups, "group") + (totals.groups_with_unknown_lag ? `, ${number(totals.groups_with_unknown_lag)} with unknown lag` : "")} unit={totals.lag === null ? undefined : totals.lag === 1 ? "record" : "records"}>
         {totals.lag === null ? "unknown" : number(totals.lag)}
@@ -42,7 +42,7 @@ export function OverviewPage() {
             {status.problems.length > 0 && <Problems problems={status.problems} />}
             {status.complete && (
               <Graphs of="cluster" timeMs={status.time_ms} related={{ cluster: true }} figures={[
-                { series: "records_in", title: "Records in, a second", format: decimal, present: status.topics_with_unknown_rate ? null : status.records_in_per_second },
+                { series: "records_in", title: "Records in, a second" + (status.has_gaps ? ", at most" : ""), format: decimal, present: status.topics_with_unknown_rate ? null : status.records_in_per_second },
                 { series: "lag", title: "Lag of all groups, records", format: decimal, present: status.lag },
               ]} />
             )}

@@ -29,7 +29,7 @@ export function JobGraphs({ of, jobs, timeMs, related }: { of: string; jobs: Job
   const known = (value: number) => (jobs.complete ? value : null);
   return (
     <Graphs of={of} timeMs={timeMs} related={related} figures={[
-      { series: "ready", title: "Ready jobs", format: decimal, present: known(jobs.ready) },
+      { series: "ready", title: "Ready jobs" + (jobs.has_gaps ? ", at most" : ""), format: decimal, present: known(jobs.ready) },
       { series: "done", title: "Done, a second", format: decimal, present: known(jobs.done_per_second) },
       { series: "failed", title: "Failures, a second", format: decimal, present: known(jobs.failed_per_second) },
     ]} />

@@ -101,7 +101,7 @@ function Activity({ topic }: { topic: Topic }) {
   return (
     <>
       <Graphs of={"topic:" + topic.name} timeMs={topic.time_ms} related={{ topics: [topic.name] }} figures={[
-        { series: "records_in", title: "Records in, a second", format: decimal, present: topic.records_per_second },
+        { series: "records_in", title: "Records in, a second" + (topic.has_gaps ? ", at most" : ""), format: decimal, present: topic.records_per_second },
         { series: "bytes_in", title: "Bytes in, a second", format: size, present: topic.bytes_per_second },
       ]} />
       <Clients topic={topic.name} />
