@@ -26,6 +26,7 @@ struct LostOffsets {
 struct DamageReport {
   DamageState state = DamageState::unknown;
   std::vector<LostOffsets> lost = {};  ///< with `needs_trim`; ascending
+  std::uint64_t spooled_jobs = 0;      ///< that a trim gives up in the spool of a queue
 };
 
 }  // namespace sluice::broker

@@ -72,6 +72,7 @@ Result<DeleteRecordsPart> read_part(const native::pb::DeleteRecords::Part& part)
 void write_part(const DeleteRecordsResult& result, native::pb::RecordsDeleted::Part& into) {
   into.set_start_offset(result.log_start_offset.value);
   into.set_damage(static_cast<std::uint32_t>(result.damage.state));
+  into.set_spooled_jobs(result.damage.spooled_jobs);
   for (const LostOffsets lost : result.damage.lost) {
     auto& range = *into.add_lost();
     range.set_first(lost.from.value);

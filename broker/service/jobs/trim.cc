@@ -17,6 +17,7 @@ DeleteRecordsResult damage_at_leader(ServiceContext& owner, const PartitionRoute
                                      DamageRequest request) {
   auto report = owner.shard->damage_of(to.group, log, request);
   if (!report) return {std::move(report.error())};
+  report->spooled_jobs = spooled_jobs_at(owner, to.id, log, report->lost);
   if (log != to.id) report->lost.clear();
   return {std::nullopt, Offset(-1), std::move(*report)};
 }
@@ -52,6 +53,9 @@ void remove_damaged(ServiceContext& owner, const PartitionRoute& to, const Delet
   if (is_led_elsewhere(owner, to.group)) return forward_part(owner, to, part, std::move(done));
   const PartitionId log = first_damaged_log(owner, to);
   DeleteRecordsResult listed = damage_at_leader(owner, to, log, DamageRequest::list);
+  for (const PartitionId& other : logs_with_jobs(owner, to.id))
+    if (other != log)
+      listed.damage.spooled_jobs += damage_at_leader(owner, to, other, DamageRequest::list).damage.spooled_jobs;
   if (part.damaged == DamageRequest::list || listed.damage.state != DamageState::needs_trim)
     return done(std::move(listed));
   allow_formats(owner, kRepairFormats, Errc::unsupported, kFeature,

@@ -115,6 +115,21 @@ std::vector<PartitionId> logs_with_jobs(ServiceContext& context, const Partition
   return logs;
 }
 
+std::uint64_t spooled_jobs_at(ServiceContext& context, const PartitionId& partition, const PartitionId& log,
+                              std::span<const LostOffsets> lost) {
+  std::uint64_t jobs = 0;
+  for (QueueLeader* const leader : context.service<QueueLeaders>().in(partition)) {
+    if (log != leader->state().spool) continue;
+    const RunSet& runs = leader->state().runs;
+    for (const auto& [from, to] : lost) {
+      for (const SpoolRun* run = runs.from(from); run != nullptr && run->next() < to; run = runs.from(run->last.next()))
+        jobs += size_of({std::max(run->next(), from), std::min(run->last.next(), to)});
+      for (const auto& [place, job] : leader->board().index().places) jobs += from <= place && place < to ? 1 : 0;
+    }
+  }
+  return jobs;
+}
+
 void give_up_damaged_jobs(ServiceContext& context, const PartitionId& partition, const PartitionId& log,
                           std::span<const LostOffsets> lost, UniqueFunction<void(const Result<void>&)> done) {
   const std::vector<QueueLeader*> leaders = context.service<QueueLeaders>().in(partition);

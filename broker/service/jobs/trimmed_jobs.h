@@ -20,6 +20,10 @@ void save_jobs_from_trim(ServiceContext& context, const PartitionId& partition, 
 /// The partition, and then the spools of its queues.
 std::vector<PartitionId> logs_with_jobs(ServiceContext& context, const PartitionId& partition);
 
+/// The number of unfinished jobs at the lost places of a spool. It is 0 for the partition itself.
+std::uint64_t spooled_jobs_at(ServiceContext& context, const PartitionId& partition, const PartitionId& log,
+                              std::span<const LostOffsets> lost);
+
 /// Counts the jobs at the lost offsets of `log`, which is one of logs_with_jobs(). `done` is called once, perhaps inside this
 /// call. Errors: leadership_lost.
 void give_up_damaged_jobs(ServiceContext& context, const PartitionId& partition, const PartitionId& log,

@@ -75,6 +75,7 @@ void answer_part_question(ServiceContext& context, TrimPartitions trim, const pb
          if (results.front().error) set_error(answer, *results.front().error);
          answer.set_offset(results.front().log_start_offset.value);
          answer.set_damage_state(static_cast<std::uint32_t>(results.front().damage.state));
+         answer.set_lost_spooled_jobs(results.front().damage.spooled_jobs);
          for (const LostOffsets lost : results.front().damage.lost) {
            answer.add_lost_offsets(lost.from.value);
            answer.add_lost_offsets(lost.to.value);
@@ -114,7 +115,7 @@ void forward_part(ServiceContext& context, const PartitionRoute& to, const Delet
   if (part.before) question.mutable_delete_records()->set_value(part.before->value);
   question.mutable_delete_records()->set_damaged(static_cast<std::uint32_t>(part.damaged));
   context.service<Leaders>().ask(to.group, question, [done = std::move(done)](const pb::Answer& answer) mutable {
-    DamageReport damage{static_cast<DamageState>(answer.damage_state())};
+    DamageReport damage{static_cast<DamageState>(answer.damage_state()), {}, answer.lost_spooled_jobs()};
     for (int i = 0; i + 1 < answer.lost_offsets_size(); i += 2)
       damage.lost.push_back({Offset(answer.lost_offsets(i)), Offset(answer.lost_offsets(i + 1))});
     done({error_of(answer), Offset(answer.offset()), std::move(damage)});

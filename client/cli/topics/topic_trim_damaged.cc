@@ -42,6 +42,7 @@ class DamageTrim {
   const TrimOptions& given_;
   const Admin admin_;
   std::vector<std::int32_t> partitions_;
+  std::uint64_t spooled_jobs_ = 0;  ///< that the last find_losses() has found
 };
 
 int DamageTrim::choose_partitions() {
@@ -71,12 +72,16 @@ int DamageTrim::delete_before(std::int64_t offset) {
 /// Waits for the checks, repairs and trims that are under way.
 int DamageTrim::find_losses(Losses& into) {
   const Interrupt interrupt;
+  spooled_jobs_ = 0;
   for (const std::int32_t partition : partitions_) {
     const auto deadline = std::chrono::steady_clock::now() + session_.timeout();
     for (;;) {
       const auto damage = admin_.trim_damaged({given_.name, partition}, true, session_.timeout()).get();
       if (!damage) return complain(partition, damage.error());
-      if (damage->state == PartitionDamage::State::needs_trim) into[partition] = damage->lost;
+      if (damage->state == PartitionDamage::State::needs_trim) {
+        into[partition] = damage->lost;
+        spooled_jobs_ += damage->spooled_jobs;
+      }
       if (damage->state != PartitionDamage::State::healing) break;
       if (std::chrono::steady_clock::now() >= deadline)
         return session_.complain(
@@ -98,10 +103,11 @@ int DamageTrim::report(const Losses& losses) const {
                       count_text(offsets_in(lost))});
     }
   if (given_.output == "json") {
-    const nlohmann::ordered_json all = {{"topic", given_.name},
-                                        {"deleted", !given_.dry_run},
-                                        {"offsets", offsets_in(losses)},
-                                        {"lost", std::move(ranges)}};
+    nlohmann::ordered_json all = {{"topic", given_.name},
+                                  {"deleted", !given_.dry_run},
+                                  {"offsets", offsets_in(losses)},
+                                  {"lost", std::move(ranges)}};
+    if (spooled_jobs_ != 0) all["spooled_jobs"] = spooled_jobs_;
     return session_.print(all.dump(2) + "\n");
   }
   if (!rows.empty())
@@ -124,6 +130,9 @@ int DamageTrim::run(std::optional<std::int64_t> before) {
     if (const int wrong = find_losses(found); wrong != kDone) return wrong;
     if (round == 0 && !found.empty())
       warn_of_unfinished_jobs(session_, admin_, given_.name, "the damaged ones count as lost");
+    if (spooled_jobs_ != 0)
+      session_.note(
+          fmt::format("warning: the trim gives up {} in the spools of queues", count_of(spooled_jobs_, "job")));
     if (given_.dry_run || found.empty()) return report(given_.dry_run ? found : trimmed);
     const std::string what = offsets_in(found) == 0 ? "the damaged data" : count_of(offsets_in(found), "lost offset");
     if (!session_.may_destroy(given_.yes, fmt::format("Give up {} of '{}' for good?", what, given_.name)))

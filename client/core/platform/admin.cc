@@ -304,7 +304,7 @@ Pending<PartitionDamage> Admin::trim_damaged(TopicPartition partition, bool vali
         if (auto error = error_of(told)) return std::move(*error);
         if (told.damage() < 1 || told.damage() > 3)
           return make_error(ErrorCode::unsupported, "the broker is too old to trim damaged records; upgrade it");
-        PartitionDamage damage{static_cast<PartitionDamage::State>(told.damage() - 1)};
+        PartitionDamage damage{static_cast<PartitionDamage::State>(told.damage() - 1), {}, told.spooled_jobs()};
         for (const auto& lost : told.lost()) damage.lost.push_back({lost.first(), lost.last()});
         return damage;
       });

@@ -101,7 +101,8 @@ struct PartitionDamage {
     std::int64_t first = 0, last = 0;
   };
   State state = State::sound;
-  std::vector<Lost> lost = {};  ///< with `needs_trim`; the first 256 at most
+  std::vector<Lost> lost = {};     ///< with `needs_trim`; the first 256 at most
+  std::uint64_t spooled_jobs = 0;  ///< a trim would give up so many jobs in the spools of queues
 };
 /// A node, and its address for native clients.
 struct NodeInfo {
