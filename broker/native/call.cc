@@ -16,6 +16,7 @@ void NativeSink::offload(CallerPtr, native::Frame, ConnectionMemory::Charge) {
 }
 
 bool NativeCall::offloaded() {
+  if (has_caught_up_) return false;  // its session may have passed on a later question meanwhile
   if (context_->long_questions == nullptr) return false;
   if (const auto sink = sink_.lock()) sink->offload(std::move(caller_), std::move(frame_), std::move(charge_));
   return true;
@@ -25,10 +26,12 @@ bool NativeCall::may_lack(std::string_view topic) const {
   return !has_caught_up_ && may_be_new(cluster().find(topic), cluster(), broker().self());
 }
 
-bool NativeCall::may_lack(const TopicRef& topic) const {
-  if (!topic.name.empty()) return may_lack(topic.name);
-  return !has_caught_up_ && may_be_new(cluster().find(topic.id), cluster(), broker().self());
+bool NativeCall::may_lack(const TopicRef& topic, PartitionIndex partition) const {
+  const TopicInfo* const known = topic.name.empty() ? cluster().find(topic.id) : cluster().find(topic.name);
+  return lacks_partition(known, partition) && may_lack_any();
 }
+
+bool NativeCall::may_lack_any() const { return !has_caught_up_ && can_catch_up(cluster(), broker().self()); }
 
 void NativeCall::catch_up(NativeCallPtr call, UniqueFunction<void(NativeCallPtr)> then) {
   call->has_caught_up_ = true;

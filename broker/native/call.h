@@ -131,7 +131,9 @@ class NativeCall {
 
   /// Whether this node should catch up before it denies the topic (broker/api/new_topics.h). A call does so only once.
   bool may_lack(std::string_view topic) const;
-  bool may_lack(const TopicRef& topic) const;
+  bool may_lack(const TopicRef& topic, PartitionIndex partition) const;
+  /// The same before it lists topics.
+  bool may_lack_any() const;
   /// Catches up, and then passes the call on, also if that has failed.
   static void catch_up(std::unique_ptr<NativeCall> call, UniqueFunction<void(std::unique_ptr<NativeCall>)> then);
 

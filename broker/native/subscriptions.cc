@@ -318,7 +318,8 @@ void NativeSubscriptions::subscribe(NativeCallPtr call) {
   entries_.emplace(id, entry);
   const bool waits =
       std::ranges::any_of(request->names, [&](const std::string& name) { return call->may_lack(name); }) ||
-      std::ranges::any_of(request->partitions, [&](const auto& part) { return call->may_lack(part.topic); });
+      std::ranges::any_of(request->partitions,
+                          [&](const auto& part) { return call->may_lack(part.topic, part.partition); });
   auto open = [this, entry, request = std::move(*request)](NativeCallPtr due) mutable {
     if (!due->connection()) return;
     BrokerApi& broker = due->broker();

@@ -66,6 +66,7 @@ enum class ServiceName : std::uint8_t {
   telemetry_shares,
   tokens,
   topic_changes,
+  topic_waits,
   topics,
   transactions,
   work,

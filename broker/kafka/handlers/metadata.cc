@@ -173,10 +173,11 @@ std::vector<CreateTopicRequest> topics_to_create(const kafka::MetadataRequest& r
 
 bool may_name_new_topic(const kafka::MetadataRequest& request, const KafkaCall& call) {
   const ClusterView& view = call.cluster();
-  return request.topics && std::ranges::any_of(*request.topics, [&](const kafka::MetadataRequestTopic& asked) {
-           const bool by_name = asked.name && asked.topic_id.is_zero();
-           return may_be_new(by_name ? view.find(*asked.name) : view.find(asked.topic_id), view, call.broker().self());
-         });
+  if (!request.topics) return can_catch_up(view, call.broker().self());
+  return std::ranges::any_of(*request.topics, [&](const kafka::MetadataRequestTopic& asked) {
+    const bool by_name = asked.name && asked.topic_id.is_zero();
+    return may_be_new(by_name ? view.find(*asked.name) : view.find(asked.topic_id), view, call.broker().self());
+  });
 }
 
 }  // namespace
@@ -191,7 +192,7 @@ void handle_metadata(CallPtr call) {
   std::vector<CreateTopicRequest> wanted = topics_to_create(*request, *call);
   if (wanted.empty() && may_name_new_topic(*request, *call))
     return broker.rows().catch_up([call = std::move(call), request = std::move(*request)](const Result<void>&) {
-      call->reply(make_reply(request, {}, *call));
+      if (!sends_elsewhere(*call)) call->reply(make_reply(request, {}, *call));
     });
   if (wanted.empty()) return call->reply(make_reply(*request, {}, *call));
 

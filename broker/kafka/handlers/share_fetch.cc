@@ -1,6 +1,8 @@
 // ShareFetch and ShareAcknowledge: the requests of a share session (broker/kafka/share).
 #include "protocol/kafka/share_fetch.h"
 
+#include "broker/api/new_topics.h"
+#include "broker/api/table_api.h"
 #include "broker/kafka/handlers.h"
 #include "broker/kafka/share/share_exchange.h"
 
@@ -15,11 +17,24 @@ void begin_exchange(CallPtr call, kafka::ShareFetchRequest request) {
   exchange->start();
 }
 
+bool may_lack_shared_partition(const KafkaCall& call, const kafka::ShareFetchRequest& request) {
+  const ClusterView& view = call.cluster();
+  for (const kafka::ShareTopic& topic : request.topics)
+    for (const kafka::SharePartition& partition : topic.partitions)
+      if (may_be_new(view.find(topic.topic_id), view, call.broker().self(), partition.partition_index)) return true;
+  return false;
+}
+
 }  // namespace
 
 void handle_share_fetch(CallPtr call) {
-  if (auto request = call->decode_here<kafka::ShareFetchRequest>())
-    begin_exchange(std::move(call), std::move(*request));
+  auto request = call->decode_here<kafka::ShareFetchRequest>();
+  if (!request) return;
+  if (!may_lack_shared_partition(*call, *request)) return begin_exchange(std::move(call), std::move(*request));
+  TableApi& rows = call->broker().rows();
+  rows.catch_up([call = std::move(call), request = std::move(*request)](const Result<void>&) mutable {
+    if (call->sink() && !call->caller()->connection.expired()) begin_exchange(std::move(call), std::move(request));
+  });
 }
 
 void handle_share_acknowledge(CallPtr call) {

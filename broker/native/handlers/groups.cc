@@ -384,6 +384,7 @@ void handle_describe_group(NativeCallPtr call) {
   if (!asked || call->offloaded()) return;
   if (auto allowed = call->require({Resource::group, Operation::describe}, asked->name()); !allowed)
     return call->fail(allowed.error());
+  if (call->may_lack(kGroupsTopic)) return NativeCall::catch_up(std::move(call), &handle_describe_group);
   if (call->cluster().find(kGroupsTopic) == nullptr)
     return call->fail(Errc::unknown_group, fmt::format("group '{}' not found", asked->name()));
   GroupApi& groups = call->broker().groups();
@@ -447,6 +448,7 @@ void handle_delete_group(NativeCallPtr call) {
   for (const std::string& topic : asked->topics())
     for (const Right right : {Right{Resource::topic, Operation::read}, kSeeTopic})
       if (auto allowed = call->require(right, topic); !allowed) return call->fail(allowed.error(), topic);
+  if (call->may_lack(kGroupsTopic)) return NativeCall::catch_up(std::move(call), &handle_delete_group);
   if (call->cluster().find(kGroupsTopic) == nullptr)
     return call->fail(Errc::unknown_group, fmt::format("group '{}' not found", asked->name()));
   GroupApi& groups = call->broker().groups();

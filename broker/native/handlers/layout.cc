@@ -157,8 +157,9 @@ void handle_layout(NativeCallPtr call) {
                                                        asked->patterns_size(), most));
   if (call->offloaded(partitions_told(call->cluster(), *asked))) return;
   std::vector<CreateTopicRequest> missing = to_create(*call, *asked);
-  if (missing.empty() &&
-      std::ranges::any_of(asked->names(), [&](const std::string& name) { return call->may_lack(name); }))
+  const bool lists = asked->all() || asked->patterns_size() > 0;
+  const auto may_lack = [&](const std::string& name) { return call->may_lack(name); };
+  if (missing.empty() && (lists ? call->may_lack_any() : std::ranges::any_of(asked->names(), may_lack)))
     return NativeCall::catch_up(std::move(call),
                                 [asked = std::move(*asked)](NativeCallPtr later) { answer_layout(*later, asked); });
   if (missing.empty()) return answer_layout(*call, *asked);

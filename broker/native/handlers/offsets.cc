@@ -1,6 +1,5 @@
 // OFFSETS and DELETE_RECORDS: questions to the leaders of partitions, part
 // by part. A malformed part gets its own error, and the others go on.
-#include <algorithm>
 #include <utility>
 
 #include "broker/api/group_api.h"
@@ -105,8 +104,6 @@ void handle_offsets(NativeCallPtr call) {
   native::pb::OffsetsReply reply;
   auto plan = make_plan<ListOffsetsPart>(*call, *asked, reply);
   if (plan.parts.empty()) return call->reply(FrameKind::offsets_reply, reply);
-  if (std::ranges::any_of(plan.parts, [&](const auto& part) { return call->may_lack(part.topic); }))
-    return NativeCall::catch_up(std::move(call), &handle_offsets);
   BrokerApi& broker = call->broker();
   const CallerPtr caller = call->caller();
   const Isolation isolation = asked->uncommitted() ? Isolation::read_uncommitted : Isolation::read_committed;
@@ -134,8 +131,6 @@ void handle_delete_records(NativeCallPtr call) {
   native::pb::RecordsDeleted reply;
   auto plan = make_plan<DeleteRecordsPart>(*call, *asked, reply);
   if (plan.parts.empty()) return call->reply(FrameKind::records_deleted, reply);
-  if (std::ranges::any_of(plan.parts, [&](const auto& part) { return call->may_lack(part.topic); }))
-    return NativeCall::catch_up(std::move(call), &handle_delete_records);
   const Millis timeout = call->timeout(asked->timeout_ms());
   BrokerApi& broker = call->broker();
   const CallerPtr caller = call->caller();

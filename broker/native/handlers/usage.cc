@@ -110,6 +110,7 @@ void answer(NativeCall& call, const Page& page, const std::vector<PartitionDescr
 void handle_topic_usage(NativeCallPtr call) {
   const auto asked = call->parse_short<native::pb::TopicUsage>();
   if (!asked || call->offloaded(call->cluster().partition_count())) return;
+  if (call->may_lack_any()) return NativeCall::catch_up(std::move(call), &handle_topic_usage);
   const Result<Wanted> wanted = Wanted::parse(asked->topics());
   if (!wanted) return call->fail(wanted.error());
   std::vector<DescribePartitionPart> parts;

@@ -43,6 +43,8 @@ Gate::~Gate() = default;
 
 void Gate::produce(const CallerPtr& caller, ProduceRequest request,
                    UniqueFunction<void(std::vector<ProducePartResult>)> done) {
+  if (waits_.must_hold(*caller, request.parts))
+    return waits_.hold(this, &Gate::produce, caller, std::move(request), std::move(done));
   if (context_.auth.is_unchecked(caller->login)) return services_.produce(caller, std::move(request), std::move(done));
   std::size_t bytes = 0;
   for (const ProducePart& part : request.parts) bytes += part.batch.size();
@@ -65,6 +67,8 @@ void Gate::produce(const CallerPtr& caller, ProduceRequest request,
 
 void Gate::fetch(const CallerPtr& caller, FetchRequest request,
                  UniqueFunction<void(std::vector<FetchPartResult>)> done) {
+  if (waits_.must_hold(*caller, request.parts))
+    return waits_.hold(this, &Gate::fetch, caller, std::move(request), std::move(done));
   if (context_.auth.is_unchecked(caller->login)) return services_.fetch(caller, std::move(request), std::move(done));
   // One reply has at most the bytes of one second, so that the user's waits stay short.
   if (const auto rate = access().rate_of(*caller, Traffic::fetch);
@@ -121,6 +125,8 @@ void Gate::subscribe(const CallerPtr& caller, SubscribeRequest request,
 
 void Gate::list_offsets(const CallerPtr& caller, std::vector<ListOffsetsPart> parts, Isolation isolation,
                         Millis timeout, UniqueFunction<void(std::vector<ListOffsetsResult>)> done) {
+  if (waits_.must_hold(*caller, parts))
+    return waits_.hold(this, &Gate::list_offsets, caller, std::move(parts), isolation, timeout, std::move(done));
   Sieve sieve(context_, *caller);
   sieve.sift(std::move(parts), std::move(done), on_its_topic(sieve, Operation::describe),
              RefusedAs<ListOffsetsResult>(), [&](auto allowed, auto then) {
@@ -130,6 +136,8 @@ void Gate::list_offsets(const CallerPtr& caller, std::vector<ListOffsetsPart> pa
 
 void Gate::epoch_ends(const CallerPtr& caller, std::vector<EpochEndPart> parts,
                       UniqueFunction<void(std::vector<EpochEndResult>)> done) {
+  if (waits_.must_hold(*caller, parts))
+    return waits_.hold(this, &Gate::epoch_ends, caller, std::move(parts), std::move(done));
   Sieve sieve(context_, *caller);
   sieve.sift(std::move(parts), std::move(done), on_its_topic(sieve, Operation::describe), RefusedAs<EpochEndResult>(),
              [&](auto allowed, auto then) { services_.epoch_ends(caller, std::move(allowed), std::move(then)); });
@@ -144,6 +152,8 @@ void Gate::hand_back(const CallerPtr& caller, RaftGroupId group, UniqueFunction<
 
 void Gate::describe_partitions(const CallerPtr& caller, std::vector<DescribePartitionPart> parts, Millis timeout,
                                UniqueFunction<void(std::vector<PartitionDescription>)> done) {
+  if (waits_.must_hold(*caller, parts))
+    return waits_.hold(this, &Gate::describe_partitions, caller, std::move(parts), timeout, std::move(done));
   Sieve sieve(context_, *caller);
   const auto check = [&](const DescribePartitionPart& part) {
     return sieve.check(part.with_producers ? Operation::read : Operation::describe, part.topic);

@@ -13,6 +13,7 @@
 #include "broker/service/access/node_gate.h"
 #include "broker/service/access/platform_gate.h"
 #include "broker/service/access/topic_gate.h"
+#include "broker/service/access/topic_waits.h"
 #include "broker/service/access/transaction_gate.h"
 
 namespace sluice::broker {
@@ -86,6 +87,7 @@ class Gate final : public BrokerApi {
   const std::unique_ptr<WorkApi> work_;
   LockGate locks_{context_, services_};
   TransactionGate transactions_{context_, services_};
+  TopicWaits waits_{context_};
 };
 
 }  // namespace sluice::broker

@@ -1,6 +1,7 @@
 #include "broker/service/access/group_gate.h"
 
 #include "broker/service/access/sieve.h"
+#include "broker/service/access/topic_waits.h"
 
 namespace sluice::broker {
 namespace {
@@ -122,6 +123,8 @@ void GroupGate::beat(const CallerPtr& caller, std::string group, ConsumerBeat re
 }
 
 void GroupGate::commit(const CallerPtr& caller, CommitRequest request, UniqueFunction<void(CommitReply)> done) {
+  if (auto& waits = context_.service<TopicWaits>(); waits.must_hold(*caller, request.parts))
+    return waits.hold(this, &GroupGate::commit, caller, std::move(request), std::move(done));
   Sieve sieve(context_, *caller);
   std::optional<Error> error;
   if (request.transaction) error = sieve.check(kToWriteTransactions, request.transaction->id);
@@ -213,6 +216,8 @@ void GroupGate::remove(const CallerPtr& caller, std::vector<std::string> groups,
 
 void GroupGate::remove_offsets(const CallerPtr& caller, std::string group, std::vector<OffsetsRequest::Part> parts,
                                UniqueFunction<void(CommitReply)> done) {
+  if (auto& waits = context_.service<TopicWaits>(); waits.must_hold(*caller, parts))
+    return waits.hold(this, &GroupGate::remove_offsets, caller, std::move(group), std::move(parts), std::move(done));
   Sieve sieve(context_, *caller);
   if (auto error = sieve.check({Resource::group, Operation::remove}, group))
     return sieve.refuse(std::move(done), CommitReply{error, {}});

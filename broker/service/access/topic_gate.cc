@@ -1,6 +1,7 @@
 #include "broker/service/access/topic_gate.h"
 
 #include "broker/service/access/sieve.h"
+#include "broker/service/access/topic_waits.h"
 
 namespace sluice::broker {
 namespace {
@@ -63,6 +64,8 @@ void TopicGate::alter_defaults(const CallerPtr& caller, AlterDefaultsRequest req
 
 void TopicGate::delete_records(const CallerPtr& caller, std::vector<DeleteRecordsPart> parts, Millis timeout,
                                UniqueFunction<void(std::vector<DeleteRecordsResult>)> done) {
+  if (auto& waits = context_.service<TopicWaits>(); waits.must_hold(*caller, parts))
+    return waits.hold(this, &TopicGate::delete_records, caller, std::move(parts), timeout, std::move(done));
   Sieve sieve(context_, *caller);
   sieve.sift(
       std::move(parts), std::move(done), on_its_topic(sieve, Operation::remove), RefusedAs<DeleteRecordsResult>(),

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "broker/service/access/sieve.h"
+#include "broker/service/access/topic_waits.h"
 
 namespace sluice::broker {
 namespace {
@@ -42,6 +43,9 @@ void TransactionGate::init(const CallerPtr& caller, InitTransactions request,
 void TransactionGate::add_partitions(const CallerPtr& caller, TransactionWriter writer,
                                      std::vector<TransactionPart> parts,
                                      UniqueFunction<void(std::vector<Result<void>>)> done) {
+  if (auto& waits = context_.service<TopicWaits>(); waits.must_hold(*caller, parts))
+    return waits.hold(this, &TransactionGate::add_partitions, caller, std::move(writer), std::move(parts),
+                      std::move(done));
   Sieve sieve(context_, *caller);
   if (auto error = sieve.check(kToWriteTransactions, writer.id))
     return sieve.refuse_all(parts.size(), std::move(done), *error);

@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <functional>
 
+#include "broker/api/new_topics.h"
 #include "broker/core/cluster/spread.h"
 #include "broker/core/topics/coordinator_topics.h"
+#include "broker/service/cluster/leaders.h"
 #include "broker/service/gather.h"
 #include "broker/service/groups/share_groups.h"
 #include "broker/service/records/verification.h"
@@ -174,7 +176,10 @@ void GroupService::arm_expiry() {
   if (expiry_timer_ != 0) return;
   expiry_timer_ = context_.clock.call_after(kExpireEvery, [this] {
     expiry_timer_ = 0;
-    expire(PartitionIndex(0));
+    // A node that lags would take the positions in a new topic for those of a deleted one.
+    catch_up_view(context_, [this, alive = std::weak_ptr(alive_)](const Result<void>& newest) {
+      if (newest && !alive.expired()) expire(PartitionIndex(0));
+    });
     arm_expiry();
   });
 }
@@ -285,14 +290,26 @@ void GroupService::commit_verified(const CallerPtr& caller, CommitRequest reques
       std::move(done));
 }
 
+/// A coordinator hides the positions of topics that it does not know, and a consumer without a position may skip records.
 void GroupService::offsets(const CallerPtr&, OffsetsRequest request, UniqueFunction<void(OffsetsReply)> done) {
-  const std::string group = request.group;
-  ask<OffsetsReply>(
-      group,
-      [request = std::move(request)](GroupCoordinator& there, UniqueFunction<void(OffsetsReply)> answer) {
-        answer(there.offsets(request));
-      },
-      std::move(done));
+  const ClusterView& view = context_.view;
+  const auto is_unknown = [&](const OffsetsRequest::Part& part) { return view.find(part.topic) == nullptr; };
+  const bool needs_proof =
+      request.parts && view.node_rows().size() > 1 && std::ranges::any_of(*request.parts, is_unknown);
+  const bool waits = needs_proof || can_catch_up(view, context_.options.node);
+  auto read = [this, needs_proof, request = std::move(request),
+               done = std::move(done)](const Result<void>& newest) mutable {
+    if (needs_proof && !newest) return done(refusal<OffsetsReply>({Errc::not_ready, newest.error().message}));
+    const std::string group = request.group;
+    ask<OffsetsReply>(
+        group,
+        [asked = std::move(request)](GroupCoordinator& there, UniqueFunction<void(OffsetsReply)> answer) {
+          answer(there.offsets(asked));
+        },
+        std::move(done));
+  };
+  if (waits) return catch_up_view(context_, std::move(read));
+  read(Result<void>());
 }
 
 void GroupService::list_kind(bool shares, UniqueFunction<void(GroupList)> done) {

@@ -150,6 +150,15 @@ TEST_F(ClusterHandlers, ALaggingNodeCatchesUpBeforeItDeniesATopic) {
   EXPECT_EQ(metadata(9, request).topics.at(0).error_code, ErrorCode::none);
 }
 
+TEST_F(ClusterHandlers, ALaggingNodeCatchesUpBeforeItListsTopics) {
+  broker_.add_node(2, "broker-2.test", 9093);
+  broker_.view.set_leadership(kControllerGroup, {NodeId(2), Term(1), true});
+  broker_.fake_rows.catching_up = [this] { broker_.add_topic("new", 1); };
+  kafka::MetadataRequest request;
+  request.topics = std::nullopt;
+  EXPECT_EQ(metadata(9, request).topics.size(), 1U);
+}
+
 TEST_F(ClusterHandlers, ByIdFromV12) {
   const TopicInfo topic = broker_.add_topic("orders", 1);
   kafka::MetadataRequest request;
