@@ -45,6 +45,13 @@ void when_controller_is_led(ServiceContext& context, UniqueFunction<void()> then
   context.nodes == nullptr ? then() : context.service<Leaders>().when_led(std::move(then));
 }
 
+void when_controller_may_decide(ServiceContext& context, UniqueFunction<void(Result<void>)> then) {
+  when_controller_is_led(context, [&context, then = std::move(then)]() mutable {
+    if (context.nodes == nullptr || !context.shard->replica(kControllerGroup)->ready()) return then({});
+    context.service<Leaders>().catch_up(std::move(then));
+  });
+}
+
 void submit_to_leader(ServiceContext& context, RaftGroupId group, Command command, Submitted done) {
   if (context.shard_of(group) == context.id && !is_led_elsewhere(context, group)) {
     Replica* const replica = context.shard->replica(group);

@@ -29,6 +29,9 @@ NodeId leader_of(const ServiceContext& context, RaftGroupId group);
 bool is_led_elsewhere(const ServiceContext& context, RaftGroupId group);
 /// Calls `then` when the controller has a leader, or after some seconds. A single node calls it at once.
 void when_controller_is_led(ServiceContext& context, UniqueFunction<void()> then);
+/// The same, but if this node leads, a majority first confirms that. A deposed leader would judge requests by its old rows.
+/// Only for the controller's shard. Errors: not_ready.
+void when_controller_may_decide(ServiceContext& context, UniqueFunction<void(Result<void>)> then);
 
 /// Submits a command to the leader of any group, as Replica::submit() does on this node. The outcome
 /// of a command to the controller comes when this node has applied it, too.

@@ -41,16 +41,18 @@ struct TableClient::Attempt {
   Change change;
   Written done;
   int conflicts = 0;
+  bool has_newest = false;  ///< a majority has confirmed that the rows are not older than the call
 };
 
 void TableClient::update(std::string_view table, Change change, Written done) {
-  // A leader needs no proof that its rows are the newest, because a deposed one can't commit its write.
-  if (home() == context_.id && (context_.nodes == nullptr || context_.shard->replica(kControllerGroup)->ready()))
-    return attempt(std::make_shared<Attempt>(Attempt{*this, std::string(table), std::move(change), std::move(done)}));
-  if (home() == context_.id)
-    return context_.service<Leaders>().catch_up(
-        [update = std::make_shared<Attempt>(Attempt{*this, std::string(table), std::move(change), std::move(done)})](
-            const Result<void>& newest) { newest ? attempt(update) : update->done(fail(newest.error())); });
+  if (home() == context_.id) {
+    const auto update =
+        std::make_shared<Attempt>(Attempt{*this, std::string(table), std::move(change), std::move(done)});
+    update->has_newest = context_.nodes == nullptr;
+    // A leader needs no proof for a write, because a deposed one can't commit it.
+    return update->has_newest || context_.shard->replica(kControllerGroup)->ready() ? attempt(update)
+                                                                                    : attempt_on_newest(update);
+  }
   context_.post_to<TableClient>(home(), [table = std::string(table), change = std::move(change), done = std::move(done),
                                          origin = context_.id](TableClient& there) mutable {
     there.update(
@@ -59,6 +61,14 @@ void TableClient::update(std::string_view table, Change change, Written done) {
             done(std::move(written));
           });
         });
+  });
+}
+
+void TableClient::attempt_on_newest(const std::shared_ptr<Attempt>& update) {
+  update->client.context_.service<Leaders>().catch_up([update](const Result<void>& newest) {
+    if (!newest) return update->done(fail(newest.error()));
+    update->has_newest = true;
+    attempt(update);
   });
 }
 
@@ -71,6 +81,7 @@ void TableClient::attempt(const std::shared_ptr<Attempt>& update) {
   const TableState* const table = replica->table(update->table);
   if (table == nullptr) return update->done(fail(Errc::internal, "there is no table " + update->table));
   auto writes = update->change(*table);
+  if (!update->has_newest && (!writes || writes->empty())) return attempt_on_newest(update);
   if (!writes) return update->done(fail(writes.error()));
   if (writes->empty()) return update->done(table->revision());
   for (TableWrite& write : *writes) {

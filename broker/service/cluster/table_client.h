@@ -66,6 +66,7 @@ class TableClient {
   ShardId home() const { return context_.shard_of(kControllerGroup); }
   void write_here(WriteTableCommand command, Written done);
   static void attempt(const std::shared_ptr<Attempt>& update);
+  static void attempt_on_newest(const std::shared_ptr<Attempt>& update);
 
   ServiceContext& context_;
   std::vector<Following> followers_;

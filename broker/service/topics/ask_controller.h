@@ -35,16 +35,26 @@ class ControllerQuestions : public std::enable_shared_from_this<ControllerQuesti
             self->take(nth, std::move(outcome));
           });
         };
-        when_controller_is_led(controller,
-                               [&controller, ask, request = std::move(request), answer = std::move(answer)]() mutable {
-                                 if (is_led_elsewhere(controller, kControllerGroup))
-                                   return forward_request(controller, request, std::move(answer));
-                                 ask(controller, std::move(request), std::move(answer));
-                               });
+        when_controller_may_decide(controller, [&controller, ask, request = std::move(request),
+                                                answer = std::move(answer)](const Result<void>& may) mutable {
+          if (!may) return answer(refused(may.error()));
+          if (is_led_elsewhere(controller, kControllerGroup))
+            return forward_request(controller, request, std::move(answer));
+          ask(controller, std::move(request), std::move(answer));
+        });
       });
   }
 
  private:
+  static Outcome refused(const Error& why) {
+    if constexpr (std::is_same_v<Outcome, Result<void>>) {
+      return fail(why);
+    } else {
+      Outcome outcome;
+      outcome.error = why;
+      return outcome;
+    }
+  }
   void take(std::size_t nth, Outcome outcome) {
     --waiting_;
     gather_->take(nth, std::move(outcome));

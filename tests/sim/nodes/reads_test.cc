@@ -37,5 +37,24 @@ TEST_F(ControllerReads, AReadOutlivesAHandOver) {
   EXPECT_TRUE(may_read_at(old));
 }
 
+TEST_F(ControllerReads, ADeposedLeaderJudgesNoChangeByItsOldRows) {
+  Machine& old = controller();
+  cut_off(old);
+  const auto codes = std::make_shared<std::vector<Errc>>();
+  const auto note = [codes](const Result<void>& outcome) {
+    codes->push_back(outcome ? Errc::internal : outcome.error().code);
+  };
+  ShardServices& api = old.life()->api(0);
+  api.members().drain(NodeId(4), true, {}, note);
+  api.members().finish_upgrade(note);  // it has nothing to write
+  GrowTopicRequest growth;
+  growth.name = "new";
+  growth.count = 2;
+  api.topics().grow_topics(Users::caller(), {growth}, Millis(14'000),
+                           [note](const std::vector<Result<void>>& all) { note(all.front()); });
+  await("the changes end", [&] { return codes->size() == 3; });
+  EXPECT_EQ(std::ranges::count(*codes, Errc::not_ready), 3);
+}
+
 }  // namespace
 }  // namespace sluice::broker::sim
