@@ -41,6 +41,8 @@ inline constexpr std::uint32_t kLevelOfGroupRows = 2;
 inline constexpr std::uint32_t kLevelOfRepairs = 2;
 /// From this level on, a user's limits may bound connections, partitions and stored bytes.
 inline constexpr std::uint32_t kLevelOfUserLimits = 3;
+/// From this level on, `_discovery` remembers the instances that an operator has removed.
+inline constexpr std::uint32_t kLevelOfRemovedInstances = 3;
 /// From this level on, jobs that wait for their key may leave the memory.
 inline constexpr std::uint32_t kLevelOfSpooledKeys = 3;
 

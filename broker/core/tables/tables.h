@@ -17,6 +17,8 @@ inline constexpr std::string_view kOwnKeys = ".sluice/";
 inline constexpr std::string_view kSessionKeys = ".sluice/session/", kBarKeys = ".sluice/bar/";
 /// The instances of services, and their routes (registry/instance.h).
 inline constexpr std::string_view kDiscoveryTable = "_discovery";
+/// These rows of `_discovery` name the instances that an operator has removed. Only the feed shows them.
+inline constexpr std::string_view kRemovedKeys = ".sluice/removed/";
 /// Users, rules and the policy (access/rows.h).
 inline constexpr std::string_view kAuthTable = "_auth";
 inline constexpr std::array kPlatformTables = {kConfigTable, kDiscoveryTable, kAuthTable};

@@ -17,6 +17,8 @@ namespace {
 constexpr std::size_t kMostDraftRows = 256, kMostDraftBytes = 256U << 10;
 constexpr std::size_t kMostWaitingEdits = 3 * kMostInstances;
 
+std::string removal_key(const std::string& key) { return std::string(kRemovedKeys) + key; }
+
 std::size_t probes_of(const Instance* instance) {
   if (instance == nullptr) return 0;
   return static_cast<std::size_t>(std::ranges::count_if(instance->checks, is_probe, &InstanceCheck::by));
@@ -69,7 +71,7 @@ Result<void> InstanceDraft::put(const Instance& instance, RowAttributes attribut
                                              value.size(), kMostInstanceBytes));
   const std::string key = instance.key();
   const bool needs_catalog = instance.needs_catalog() || value.size() > kMostInstanceBytesOfLevel1;
-  if (needs_catalog && !has_catalog_)
+  if (needs_catalog && level_ < kLevelOfCatalog)
     return fail(
         Errc::unsupported,
         "the cluster still keeps the formats of an older release. That has no dots in names, gRPC checks, checks of "
@@ -93,12 +95,40 @@ void InstanceDraft::remove(const std::string& key, RowAttributes attributes) {
   set(key, nullptr, std::nullopt, std::move(attributes));
 }
 
+void InstanceDraft::bar(const std::string& key, RowAttributes attributes) {
+  const InstancePtr before = find(key);
+  if (!before) return;
+  remove(key, std::move(attributes));
+  if (level_ < kLevelOfRemovedInstances || before->external || before->is_of_consul()) return;
+  set(removal_key(key), nullptr, "{}", {});
+  ++barred_;
+}
+
+bool InstanceDraft::is_barred(const std::string& key) const { return has_row(removal_key(key)) && !has_row(key); }
+
+bool InstanceDraft::has_row(const std::string& key) const {
+  const auto edited = edited_.find(key);
+  return edited != edited_.end() ? edited->second.write.value.has_value() : view_.table().find(key) != nullptr;
+}
+
+void InstanceDraft::forget_oldest_barred() {
+  std::vector<std::pair<std::uint64_t, std::string_view>> kept;
+  view_.table().for_each(kRemovedKeys, [&](const RowPtr& row) {
+    if (!edited_.contains(row->key)) kept.emplace_back(row->revision, row->key);
+  });
+  if (kept.size() + barred_ <= kMostBarred) return;
+  std::ranges::sort(kept);
+  kept.resize(kept.size() + barred_ - kMostBarred);
+  for (const auto& [revision, key] : kept) remove(std::string(key), {});
+}
+
 void InstanceDraft::set(const std::string& key, InstancePtr instance, std::optional<std::string> value,
                         RowAttributes attributes) {
   const Row* const row = view_.table().find(key);
   bytes_ += key.size() + (value ? value->size() : 0) + attribute_bytes(attributes);
   edited_[key] = {std::move(instance),
                   {key, std::move(value), row == nullptr ? 0 : row->revision, std::move(attributes)}};
+  if (const std::string note = removal_key(key); has_row(note)) remove(note, {});
   if (!key.starts_with(kNodeKeys)) return;
   for (const Row* const of_node : view_.rows_of(instance_name(key).node))
     if (!is_full()) follow_node(of_node->key);
@@ -112,7 +142,7 @@ void InstanceDraft::follow_node(const std::string& key) {
 }
 
 Result<std::string> InstanceDraft::add_event(std::string_view name, std::string json, RowAttributes attributes) {
-  if (!has_catalog_)
+  if (level_ < kLevelOfCatalog)
     return fail(Errc::unsupported,
                 "the cluster still keeps the formats of an older release. That has no events: upgrade all nodes, and "
                 "run `sluice cluster upgrade --finish`");
@@ -131,6 +161,7 @@ Result<std::string> InstanceDraft::add_event(std::string_view name, std::string 
 bool InstanceDraft::is_full() const { return edited_.size() >= kMostDraftRows || bytes_ >= kMostDraftBytes; }
 
 WriteTableCommand InstanceDraft::take_command() {
+  if (barred_ > 0) forget_oldest_barred();
   WriteTableCommand command{std::string(kDiscoveryTable), {}, true};
   for (auto& [key, edited] : edited_) {
     const Row* const row = view_.table().find(key);
@@ -156,7 +187,7 @@ void InstanceWrites::write_soon() {
 
 void InstanceWrites::write() {
   const bool is_single = context_.view.level() == 0 && context_.view.node_rows().size() <= 1;
-  InstanceDraft draft(platform_.registry(nullptr), is_single || context_.view.level() >= kLevelOfCatalog);
+  InstanceDraft draft(platform_.registry(nullptr), is_single ? kLevel : context_.view.level());
   std::vector<Edit> made;
   while (!waiting_.empty() && !draft.is_full() && made.size() < 4 * kMostDraftRows) {
     Edit edit = std::move(waiting_.front());

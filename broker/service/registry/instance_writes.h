@@ -21,8 +21,9 @@ RowAttributes with_reason(RowAttributes attributes, std::string_view reason);
 class InstanceDraft {
  public:
   static constexpr std::size_t kMostProbes = 5'000;
-  /// `has_catalog`: the cluster's level allows all rows.
-  InstanceDraft(const RegistryView& view, bool has_catalog) : view_(view), has_catalog_(has_catalog) {}
+  static constexpr std::size_t kMostBarred = 5'000;
+  /// `level`: that of the cluster, or of the program on a single node.
+  InstanceDraft(const RegistryView& view, std::uint32_t level) : view_(view), level_(level) {}
 
   /// nullptr: there is no such instance.
   InstancePtr find(const std::string& key) const;
@@ -32,6 +33,10 @@ class InstanceDraft {
   /// The instance was found here, and has only other statuses or another drain.
   void put_state(const Instance& instance, RowAttributes attributes);
   void remove(const std::string& key, RowAttributes attributes);
+  /// Removes an instance for an operator. A note keeps an absent program from resuming it, until the next write of the key.
+  /// Only the latest kMostBarred notes stay.
+  void bar(const std::string& key, RowAttributes attributes);
+  bool is_barred(const std::string& key) const;
   /// Gives an instance the facts of its node's row. The calls above do that for a node's instances, while there is room.
   void follow_node(const std::string& key);
   /// Also removes the oldest event. Returns the key. Errors: unsupported.
@@ -47,16 +52,18 @@ class InstanceDraft {
     InstancePtr instance;
     TableWrite write;
   };
+  bool has_row(const std::string& key) const;
+  void forget_oldest_barred();
   Result<void> make_room(const Instance* before, const Instance& after);
   void set(const std::string& key, InstancePtr instance, std::optional<std::string> value, RowAttributes attributes);
 
   const RegistryView& view_;
-  const bool has_catalog_;
+  const std::uint32_t level_;
   bool needs_catalog_ = false;
   std::uint64_t last_event_ = 0;
   std::map<std::string, Edited> edited_;
   std::map<std::string, std::size_t> added_by_service_;
-  std::size_t added_ = 0, added_probes_ = 0, bytes_ = 0;
+  std::size_t added_ = 0, added_probes_ = 0, barred_ = 0, bytes_ = 0;
 };
 
 class InstanceWrites {

@@ -42,7 +42,7 @@ void LeaseSigns::send() {
 void take_lease_signs(ServiceContext& context, const pb::Question::Signs& signs) {
   std::vector<LeaseSign> known;
   for (const auto& sign : signs.signs())
-    if (sign.what() <= static_cast<std::uint32_t>(LeaseSign::What::removed))
+    if (sign.what() <= static_cast<std::uint32_t>(LeaseSign::What::reported))
       known.push_back({static_cast<LeaseSign::What>(sign.what()), sign.key(),
                        sign.has_token() ? std::optional(sign.token()) : std::nullopt, sign.check(), sign.output()});
   context.post_to<RegistryService>(context.platform, [known = std::move(known)](RegistryService& registry) {

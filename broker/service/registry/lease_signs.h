@@ -12,13 +12,7 @@
 namespace sluice::broker {
 
 struct LeaseSign {
-  enum class What : std::uint8_t {
-    registered,
-    heard,
-    closed,
-    reported,
-    removed
-  };  ///< a node skips those that it does not know
+  enum class What : std::uint8_t { registered, heard, closed, reported };
   What what = What::heard;
   std::string key;
   std::optional<std::uint64_t> token = {};  ///< of a registration with a connection

@@ -134,7 +134,7 @@ void RegistryService::remove_node(const CallerPtr& caller, const std::string& ke
     if (auto allowed = require_for_node(*caller, key); !allowed) return allowed;
     const RowAttributes attributes = with_reason(attributes_of(*caller), "removed");
     for (const Row* const row : view_.rows_of(instance_name(key).node))
-      if (!draft.is_full()) draft.remove(row->key, attributes);
+      if (!draft.is_full()) draft.bar(row->key, attributes);
     *is_whole = !draft.is_full();
     if (*is_whole) draft.remove(key, attributes);
     return Result<void>();

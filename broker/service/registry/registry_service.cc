@@ -140,8 +140,7 @@ Result<void> RegistryService::draft_registration(InstanceDraft& draft, const Reg
   const InstanceHolders::Hold* const hold = holders_.find(asked.key);
   if (asked.held.resumes && hold != nullptr && hold->token != asked.held.token)
     return fail(Errc::in_use, "a newer registration has the same service, host and id");
-  if (asked.held.resumes && removed_.contains(asked.key) && !draft.find(asked.key))
-    return fail(Errc::not_found, "somebody has removed it");
+  if (asked.held.resumes && draft.is_barred(asked.key)) return fail(Errc::not_found, "somebody has removed it");
   Instance instance = asked.held.instance;
   if (const ServiceSummary* const service = view_.service(instance.service)) instance.service = service->name;
   const std::vector<InstancePtr> replaced = replaced_by(draft, asked);
@@ -191,7 +190,6 @@ void RegistryService::note_collision(const Instance& before, const Instance& aft
 
 void RegistryService::registered(const Registration& asked) {
   if (view_.table().find(asked.key) == nullptr) return;  // the same write has removed it again
-  removed_.forget(asked.key);
   leases_.registered(asked.key, now());
   std::optional<InstanceHolders::Hold> hold;
   if (asked.holder) hold = {*asked.holder, asked.held.token};
@@ -220,19 +218,12 @@ void RegistryService::change(const CallerPtr& caller, std::optional<HolderId> ho
   if (!holder && (change.key.starts_with(kNodeKeys) || change.what >= InstanceChange::What::add_parts))
     return change_catalog(caller, std::move(change), std::move(done));
   std::string key = change.key;
-  // The gate also removes the instances of a caller that has lost its right. These may resume when it is back.
-  const bool is_final = change.what == InstanceChange::What::remove && may_serve(*caller, key);
-  InstanceWrites::Edit edit{
-      [this, caller, holder, change = std::move(change)](InstanceDraft& draft) {
-        return draft_change(draft, *caller, holder, change);
-      },
-      [this, is_final, key = std::move(key), done = std::move(done)](const Result<void>& result) mutable {
-        if (result && is_final) {
-          removed_.add(key);
-          signs_.add({LeaseSign::What::removed, key});
-        }
-        done(key_if(result, key));
-      }};
+  InstanceWrites::Edit edit{[this, caller, holder, change = std::move(change)](InstanceDraft& draft) {
+                              return draft_change(draft, *caller, holder, change);
+                            },
+                            [key = std::move(key), done = std::move(done)](const Result<void>& result) mutable {
+                              done(key_if(result, key));
+                            }};
   hosts_.in_turn(holder, [this, edit = std::move(edit)]() mutable { writes_.add(std::move(edit)); });
 }
 
@@ -249,6 +240,11 @@ Result<void> RegistryService::draft_change(InstanceDraft& draft, const Caller& c
     return no_instance();
   RowAttributes attributes = attributes_of(caller);
   add_attribute(attributes, attribute::kComment, to_utf8(change.reason));
+  // The gate also removes the instances of a caller that has lost its right. These may resume when it is back.
+  if (change.what == remove && may_serve(caller, change.key)) {
+    draft.bar(change.key, with_reason(std::move(attributes), "removed"));
+    return {};
+  }
   if (change.what == leave || change.what == remove) {
     draft.remove(change.key, with_reason(std::move(attributes), change.what == leave ? "left" : "removed"));
     return {};
@@ -300,12 +296,10 @@ void RegistryService::closed(HolderId holder) {
 void RegistryService::take_sign(const LeaseSign& sign) {
   using enum LeaseSign::What;
   if (sign.what == reported) return leases_.renew(sign.key, sign.check, sign.output.substr(0, kMostOutputBytes), now());
-  if (sign.what == removed) return removed_.add(sign.key);
   // The end of an old connection says nothing about the one that this node has.
   if (sign.what == closed) return holders_.find(sign.key) == nullptr ? leases_.closed(sign.key, now()) : void();
   if (sign.what == registered || sign.token) tokens_.set(sign.key, sign.token.value_or(0));
   if (sign.what == registered) {
-    removed_.forget(sign.key);
     leases_.registered(sign.key, now());
     holders_.give(sign.key, sign.token ? std::optional(InstanceHolders::Hold{{}, *sign.token}) : std::nullopt);
   }

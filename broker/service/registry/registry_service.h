@@ -22,7 +22,6 @@
 #include "broker/service/registry/instance_writes.h"
 #include "broker/service/registry/last_tokens.h"
 #include "broker/service/registry/lease_signs.h"
-#include "broker/service/registry/removed_keys.h"
 #include "protocol/base/line_budget.h"
 
 namespace sluice::broker {
@@ -117,7 +116,6 @@ class RegistryService final : public InstanceKeeper {
   std::set<std::string> unfollowed_;                ///< the instances that may lack the facts of their nodes
   std::map<std::string, WrittenRollout> rollouts_;  ///< by service
   LastTokens tokens_;
-  RemovedKeys removed_;
   LeaseBook leases_;
   LeaseSigns signs_{context_};
   Prober* prober_ = nullptr;  ///< between begin() and stop()

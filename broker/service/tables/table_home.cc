@@ -94,7 +94,7 @@ void TableHome::submit(std::uint64_t number, WriteTableCommand command) {
   // access: an administrator must be able to disable the user that fills the disk.
   const bool is_auth = command.table == kAuthTable;
   const auto needs_room = [&](const TableWrite& write) {
-    return write.value &&
+    return write.value && !write.key.starts_with(kRemovedKeys) &&
            (instance_name(write.key).node.empty() || command.table != kDiscoveryTable || write.expected_revision == 0U);
   };
   const auto locks_need_room = [&] {

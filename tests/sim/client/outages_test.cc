@@ -106,6 +106,22 @@ TEST_F(ClientOutages, OtherNodesSendNoRequestsToAFrozenProgram) {
   EXPECT_EQ(ask_after(5s), "answered");
 }
 
+TEST_F(ClientOutages, ARemovalOfAnInstanceOutlivesARestartOfTheNode) {
+  add_nodes(1);
+  const Process& program = add_process();
+  const auto instance = outcome_of(program.client.register_service({.name = "prices", .id = "a"}));
+  ASSERT_TRUE(instance);
+  scheduler_.pause(program.owner(), scheduler_.now() + 5s);
+  network_.cut_all(program.owner());
+  run_for(1s);
+  ASSERT_TRUE(outcome_of(admin().remove_instance(instance->key())));
+  machines_.front().die(false);
+  machines_.front().boot();
+  run_for(15s);
+  EXPECT_EQ(instance->state(), InstanceState::down);
+  EXPECT_FALSE(outcome_of(admin().remove_instance(instance->key())));
+}
+
 TEST_F(ClientOutages, AProgramThatWasRemovedInItsAbsenceStaysRemoved) {
   grow_to(3);
   const Process& program =
