@@ -17,6 +17,8 @@ struct BalanceState {
   std::int64_t changed_ms = 0;  ///< the wall time at which `members` changed
   bool reshaping = false;       ///< the cluster has not been balanced since then
   bool evens_bytes = false;     ///< a node was 20 % from the mean, and is not within 10 % yet
+  /// By group, whether it had topics when the reshaping began. Otherwise each topic that comes or goes would undo some moves.
+  std::vector<bool> had_topics = {};
   friend bool operator==(const BalanceState&, const BalanceState&) = default;
 };
 

@@ -31,6 +31,7 @@ class ClusterPlanner {
       begin_moves(draft_, holds_, plan_);
       judge();
     }
+    remember_topics();
     plan_.report.paused = facts_.paused;
     plan_.report.notes = std::move(draft_.notes);
     return std::move(plan_);
@@ -51,6 +52,13 @@ class ClusterPlanner {
     plan_.state.reshaping |= std::max(members.size(), facts_.state.members.size()) > kMostVoters;
     plan_.state.members = std::move(members);
     plan_.state.changed_ms = facts_.now.count();
+  }
+
+  void remember_topics() {
+    std::vector<bool>& had_topics = plan_.state.had_topics;
+    if (!plan_.state.reshaping) return had_topics.clear();
+    if (!had_topics.empty()) return;
+    for (const ClusterFacts::Group& group : facts_.groups) had_topics.push_back(group.has_topics);
   }
 
   /// A later reason replaces an earlier one, because it lasts longer.

@@ -60,6 +60,9 @@ std::string encode_balance_state(const BalanceState& state) {
   row.set_changed_ms(state.changed_ms);
   row.set_reshaping(state.reshaping);
   row.set_evens_bytes(state.evens_bytes);
+  std::string had_topics;
+  for (const bool had : state.had_topics) had_topics += had ? '1' : '0';
+  row.set_had_topics(had_topics);
   return row.SerializeAsString();
 }
 
@@ -69,6 +72,7 @@ BalanceState decode_balance_state(const std::string& bytes) {
   BalanceState state{{}, row.changed_ms(), row.reshaping(), row.evens_bytes()};
   for (const std::int32_t node : row.members()) state.members.emplace_back(node);
   std::ranges::sort(state.members);
+  for (const char had : row.had_topics()) state.had_topics.push_back(had == '1');
   return state;
 }
 

@@ -117,16 +117,15 @@ ClusterFacts::Node ClusterWatch::node_facts(const NodeInfo& row, SteadyTime now)
 }
 
 void ClusterWatch::add_usage(ClusterFacts& facts) {
-  // A reshaping keeps the topics of its beginning. Otherwise each topic that comes or goes would undo some of its moves.
-  const bool keeps_topics = facts.state.reshaping && !has_topics_.empty();
-  if (!keeps_topics && std::exchange(topics_revision_, view_.topics_revision()) != view_.topics_revision()) {
+  if (std::exchange(topics_revision_, view_.topics_revision()) != view_.topics_revision()) {
     has_topics_.assign(kMostGroups, false);
     for (const auto& [name, topic] : view_.topics())
       for (const PartitionPlacement& partition : topic.partitions)
         if (!topic.internal && partition.group.value < kMostGroups) has_topics_[partition.group.value] = true;
   }
-  for (std::size_t id = 0; id < std::min(facts.groups.size(), has_topics_.size()); ++id)
-    facts.groups[id].has_topics = has_topics_[id];
+  const std::vector<bool>& in_use = facts.state.had_topics.empty() ? has_topics_ : facts.state.had_topics;
+  for (std::size_t id = 0; id < std::min(facts.groups.size(), in_use.size()); ++id)
+    facts.groups[id].has_topics = in_use[id];
   for (const auto& [node, watched] : nodes_) {
     if (!watched.usage) continue;
     for (const pb::NodeUsage::Group& told : watched.usage->groups()) {

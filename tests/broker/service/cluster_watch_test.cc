@@ -3,6 +3,9 @@
 
 #include <gtest/gtest.h>
 
+#include "broker/core/balance/cluster_plan.h"
+#include "broker/service/balance/balance_codec.h"
+
 namespace sluice::broker {
 namespace {
 
@@ -126,6 +129,16 @@ TEST_F(WatchedCluster, TheLoadOfAGroupIsThatOfAllItsLeaders) {
   report(1, 1s);
   report(2, 1s);
   EXPECT_EQ(watch_.facts(1s).groups[1].load, 20U);
+}
+
+TEST_F(WatchedCluster, ANewControllerKnowsWhichGroupsHadTopicsWhenTheReshapingBegan) {
+  ClusterFacts first = watch_.facts(1s);
+  first.groups.at(1).has_topics = true;
+  const BalanceState state = plan_cluster(first).state;
+  ASSERT_TRUE(state.reshaping);
+  ClusterWatch successor(view_, NodeId(2), {}, 2s);
+  EXPECT_TRUE(successor.facts(2s, decode_balance_state(encode_balance_state(state))).groups.at(1).has_topics);
+  EXPECT_FALSE(successor.facts(2s).groups.at(1).has_topics);
 }
 
 }  // namespace
