@@ -158,6 +158,9 @@ class ClusterView {
   const std::map<NodeId, NodeInfo>& nodes() const { return nodes_; }
   /// The rows of all nodes, also of those that join, are down or were removed.
   const std::map<NodeId, NodeInfo>& node_rows() const { return node_rows_; }
+  /// The members that `node.json` had at the start, with their ids and addresses for peers. Their rows may need a majority to return.
+  const std::vector<NodeInfo>& remembered_nodes() const { return remembered_nodes_; }
+  void remember_nodes(std::vector<NodeInfo> nodes) { remembered_nodes_ = std::move(nodes); }
   bool is_down(NodeId node) const { return down_.contains(node); }
   const std::set<NodeId>& down() const { return down_; }
   /// Whether the node is down, and was up at that time or later.
@@ -206,6 +209,7 @@ class ClusterView {
   TopicDefaults topic_defaults_;
   QueueView queues_;
   std::map<NodeId, NodeInfo> node_rows_, nodes_;
+  std::vector<NodeInfo> remembered_nodes_;
   std::set<NodeId> down_;
   std::map<NodeId, SteadyTime> down_since_;
   std::map<NodeId, NodeFaults> faults_;

@@ -36,6 +36,21 @@ void fill_balance(const BalanceReport& report, native::pb::ClusterBalance& into)
   into.set_text(balance_text(report));
 }
 
+/// A member that starts without a majority may lack the rows of the nodes that it waits for.
+/// Any node but the first is still joining while it lacks its own row, and `sluice cluster join` waits for that.
+void add_members_without_rows(const ClusterView& view, NodeId self, native::pb::ClusterStatusReply& reply) {
+  for (const NodeInfo& node : view.remembered_nodes()) {
+    if (view.node_rows().contains(node.id)) continue;
+    auto& told = *reply.add_members();
+    told.set_id(node.id.value);
+    told.set_address(to_utf8(host_port_text(node.peer_host, node.peer_port)));
+    told.set_state(std::string(node.id == self && self != NodeId(1) ? "joining"
+                               : view.is_down(node.id)              ? "down"
+                                                                    : "up"));
+    reply.set_whole(false);
+  }
+}
+
 native::pb::ClusterStatusReply cluster_status_at(const ClusterView& view, NodeId self) {
   const ClusterHealth health = health_of(view, self);
   native::pb::ClusterStatusReply reply;
@@ -44,7 +59,9 @@ native::pb::ClusterStatusReply cluster_status_at(const ClusterView& view, NodeId
     told.set_id(member.row.id.value);
     if (member.row.peer_port != 0)
       told.set_address(to_utf8(host_port_text(member.row.peer_host, member.row.peer_port)));
-    told.set_state(std::string(member.state()));
+    // Without a controller, the row of a voter may be the one from before its join had ended.
+    const bool is_missed = member.down && member.state() == "joining" && !view.leadership(kControllerGroup).ready;
+    told.set_state(is_missed ? std::string("down") : std::string(member.state()));
     told.set_drained(member.row.drained);
     told.set_leads(member.leads);
     told.set_votes(member.votes);
@@ -72,6 +89,7 @@ native::pb::ClusterStatusReply cluster_status_at(const ClusterView& view, NodeId
   reply.set_groups_without_zone_failover(health.without_zone_failover);
   reply.set_zones_text(to_utf8(zones_text(health)));
   reply.set_paused(view.is_balance_paused());
+  add_members_without_rows(view, self, reply);
   return reply;
 }
 

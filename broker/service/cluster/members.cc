@@ -45,6 +45,14 @@ TableWrite decided_on(const TableState& table) {
   return {std::string(kNodeChangesKey), encode_number_row(static_cast<std::int64_t>(table.revision())), {}};
 }
 
+void tell_remembered_nodes(ServiceContext& context, const std::map<NodeId, PeerAddress>& peers) {
+  std::vector<NodeInfo> nodes;
+  for (const auto& [id, peer] : peers)
+    if (!peer.removed) nodes.push_back({.id = id, .kafka_host = {}, .peer_host = peer.host, .peer_port = peer.port});
+  for (std::uint32_t thread = 0; thread < context.peers.size(); ++thread)
+    context.post(ShardId(thread), [nodes](ServiceContext& there) { there.view.remember_nodes(nodes); });
+}
+
 SharedBytes bytes_of(const pb::Joined& joined) { return SharedBytes::copy_of(as_bytes(joined.SerializeAsString())); }
 
 }  // namespace
@@ -90,6 +98,7 @@ void Members::connect(Peers& nodes, MemberSeams seams) {
   for (const PeerAddress& peer : seams_.peers)
     if (!from_rows.contains(peer.id) || from_rows.at(peer.id).revision <= peer.revision) take_peer(peer);
   for (const auto& [id, peer] : from_rows) take_peer(peer);
+  if (on_controller_shard()) tell_remembered_nodes(context_, peers_);
   take_level(std::nullopt);
   tick();
 }

@@ -168,6 +168,18 @@ class Copies(NodesTest):
         self.assertIn("another process runs as this node", clone.log())
         wait_until(lambda: [(one["node"], one["code"]) for one in self.status(first)["faults"]] == [(3, "node_cloned")], "the status tells of it")
 
+    def test_a_member_without_a_majority_lists_the_nodes_that_it_waits_for(self):
+        self.machine()
+        nodes = self.grow()
+        for node in nodes:
+            node.kill()
+        nodes[0].launch()
+        wait_until(lambda: nodes[0].log_lines("serves no clients"), "the node says that it waits")
+        status = self.status(nodes[0])
+        self.assertEqual([(node["id"], node["state"]) for node in status["nodes"]], [(1, "up"), (2, "down"), (3, "down")])
+        self.assertEqual(status["nodes"][2]["address"], self.peer_address(3))
+        self.assertGreater(status["groups_without_leader"], 0)
+
     def test_a_member_that_has_stopped_cleanly_serves_nobody_without_a_majority(self):
         self.machine()
         first, *others = self.grow()
