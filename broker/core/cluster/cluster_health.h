@@ -20,6 +20,7 @@ struct ClusterHealth {
     /// The groups that it should have, and those in which it still votes. `in_sync` counts among these.
     std::uint32_t replicas = 0;
     bool replaced = false;  ///< it is down, and no group with partitions counts on it
+    bool restarts = false;  ///< it is down or behind after a recent stop in order; only LastingFaults knows that
     /// joining, up, down or leaving
     std::string_view state() const;
   };

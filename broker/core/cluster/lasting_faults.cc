@@ -1,6 +1,7 @@
 #include "broker/core/cluster/lasting_faults.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "broker/core/cluster/cluster_health.h"
 
@@ -12,7 +13,7 @@ bool is_absent_newcomer(const ClusterHealth::Member& member) { return member.dow
 
 }  // namespace
 
-void LastingFaults::look(const ClusterHealth& health) {
+void LastingFaults::look(const ClusterHealth& health, const std::set<NodeId>& stopping) {
   const auto count = [](int& left, bool is_found, int looks) { left = is_found ? std::max(left - 1, 0) : looks; };
   // A node that returns gets some time to catch up.
   const bool are_all_up =
@@ -22,11 +23,22 @@ void LastingFaults::look(const ClusterHealth& health) {
   count(unlinked_, std::ranges::any_of(health.faults, is_of_link), kLooksOfStart);
   count(joining_, std::ranges::any_of(health.members, is_absent_newcomer), kLooksOfStart);
   count(starting_, !health.whole, 0);
+
+  const auto before = std::exchange(restarts_, {});
+  for (const ClusterHealth::Member& member : health.members) {
+    const NodeId id = member.row.id;
+    const auto known = before.find(id);
+    if (known != before.end() && (stopping.contains(id) || member.down || member.in_sync < member.replicas))
+      restarts_[id] = std::max(known->second - kLookEvery, Millis(0));
+  }
 }
 
 void LastingFaults::filter(ClusterHealth& health) const {
-  for (ClusterHealth::Member& member : health.members)
+  for (ClusterHealth::Member& member : health.members) {
     if (joining_ > 0 && is_absent_newcomer(member)) member.down = member.replaced = false;
+    const auto restart = restarts_.find(member.row.id);
+    member.restarts = restart != restarts_.end() && restart->second > Millis(0);
+  }
   // A node that stops in order has no group left when it is down. So these groups have lost their leader by a failure.
   const bool has_failure =
       std::ranges::any_of(health.members, [](const auto& one) { return one.down && !one.replaced; });

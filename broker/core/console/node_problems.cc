@@ -174,6 +174,19 @@ struct Finder {
           "`sluice cluster status --wait` waits for them; if it lasts, that node's log says why");
   }
 
+  void mark_restarts() {
+    const auto& members = node.cluster.members;
+    const auto is_excused = [](const ClusterHealth::Member& one) {
+      return one.restarts || one.replaced || one.in_sync == one.replicas;
+    };
+    for (const ClusterHealth::Member& member : members)
+      for (Problem& problem : found)
+        problem.is_planned |=
+            member.restarts &&
+            ((problem.code == "nodes_down" && problem.subject == std::to_string(member.row.id.value)) ||
+             (problem.code == "replicas_behind" && std::ranges::all_of(members, is_excused)));
+  }
+
   void zones() {
     const ClusterHealth& health = node.cluster;
     if (health.breaking_zones > 0)
@@ -412,6 +425,7 @@ std::vector<Problem> find_problems(const NodeFacts& node) {
   finder.certificate_expiry();
   finder.services();
   finder.issuers();
+  finder.mark_restarts();
   return std::move(finder.found);
 }
 

@@ -23,12 +23,13 @@ struct Problem {
   std::string text;    ///< what is wrong
   std::string advice;  ///< what to do about it
 
-  // problems_of() sets the rest. A node sets only `subject`.
+  // problems_of() sets the rest. A node sets only `subject` and `is_planned`.
   bool is_urgent = false;           ///< it comes first among those of its severity
   std::string_view page = {};       ///< of the console, with the details
   std::string subject = {};         ///< on that page: a consumer group, a queue, a service, a node or a user
   std::optional<NodeId> node = {};  ///< nullopt: it is not the problem of one node
   bool is_error_there = false;      ///< it is an error of another node, and so a warning here
+  bool is_planned = false;          ///< a restart explains it, so it raises no alert yet
 
   std::string_view severity_name() const {
     return severity == Severity::error ? "error" : severity == Severity::warning ? "warning" : "notice";

@@ -61,7 +61,7 @@ constexpr std::array kKnownProblems = {
 std::vector<Problem> told_by(const pb::NodeFigures& node) {
   using enum Problem::Severity;
   std::vector<Problem> problems;
-  for (const pb::NodeFigures::Problem& told : node.problems())
+  for (const pb::NodeFigures::Problem& told : node.problems()) {
     problems.push_back({told.code(),
                         told.is_error()    ? error
                         : told.is_notice() ? notice
@@ -71,6 +71,8 @@ std::vector<Problem> told_by(const pb::NodeFigures& node) {
                         false,
                         {},
                         told.subject()});
+    problems.back().is_planned = told.is_planned();
+  }
   return problems;
 }
 

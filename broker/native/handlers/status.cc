@@ -65,6 +65,7 @@ native::pb::ProblemList problem_list_of(const NodeStatus& status) {
     told.set_severity(std::string(problem.is_error_there ? "error" : problem.severity_name()));
     told.set_text(problem.text);
     told.set_advice(problem.advice);
+    told.set_planned(problem.is_planned);
     if (problem.node) told.set_node(problem.node->value);
   }
   return list;

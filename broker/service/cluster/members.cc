@@ -177,8 +177,9 @@ void Members::tick() {
   leaders_.elections().look();
   faults_.look();
   leaders_.look_at_replicas();
+  for (const NodeId node : leaders_.reports().stopping()) lasting_.begin_restart(node);
   if (ticks_++ % (LastingFaults::kLookEvery / kMembersTick) == 0)
-    lasting_.look(health_of(context_.view, context_.options.node));
+    lasting_.look(health_of(context_.view, context_.options.node), leaders_.reports().stopping());
   look_at_growth();
   sidelined_ticks_ = context_.view.is_sidelined(context_.options.node) ? sidelined_ticks_ + 1 : 0;
   if (sidelined_ticks_ == kClientsLeaveAfter / kMembersTick) seams_.send_clients_away();

@@ -27,6 +27,7 @@ class NodeReports {
   const LedGroup* led(RaftGroupId group) const;
   void begin_stop();
   bool is_stopping(NodeId node) const { return stopping_.contains(node); }
+  const std::set<NodeId>& stopping() const { return stopping_; }
 
   // As in PeerService.
   NodeReport report() const;

@@ -272,6 +272,7 @@ void ConsoleAnswers::describe_node(const NodeStatus& status, pb::NodeFigures& in
     pb::NodeFigures::Problem& told = *into.add_problems();
     told.set_code(problem.code);
     told.set_subject(problem.subject);
+    told.set_is_planned(problem.is_planned);
     told.set_is_error(problem.severity == Problem::Severity::error);
     told.set_is_notice(problem.severity == Problem::Severity::notice);
     told.set_text(problem.text);

@@ -353,7 +353,8 @@ Pending<sluice_inspection::ProblemReport> Admin::problems(Timeout timeout) const
     ProblemReport report{.complete = list.complete(), .node = list.node()};
     for (const std::int32_t node : list.missing_nodes()) report.missing_nodes.push_back(node);
     for (const pb::ProblemList::Problem& one : list.problems())
-      report.problems.push_back({one.code(), one.subject(), one.severity(), one.text(), one.advice(), one.node()});
+      report.problems.push_back(
+          {one.code(), one.subject(), one.severity(), one.text(), one.advice(), one.node(), one.planned()});
     return Result<ProblemReport>(std::move(report));
   };
   return impl_->ask<ProblemReport, pb::ProblemList>(FrameKind::list_problems, std::make_shared<pb::ListProblems>(),

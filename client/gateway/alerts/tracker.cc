@@ -50,7 +50,7 @@ void Tracker::take(const BrokerAnswer& answer, const std::list<Problem>& own, St
     if (!has(kLeaderless) || has("nodes_down") || now - answered_ > kLongestElection) led_or_down_ = now;
     answered_ = now;
     for (const auto& one : answer->problems)
-      see({one.code, one.subject, severity_named(one.severity), one.text, one.advice}, true, one.node);
+      see({one.code, one.subject, severity_named(one.severity), one.text, one.advice}, true, one.node, one.planned);
   } else {
     see(alert_of_failure(answer.error()), false);
   }
@@ -67,7 +67,7 @@ void Tracker::take(const BrokerAnswer& answer, const std::list<Problem>& own, St
   }
 }
 
-void Tracker::see(Alert alert, bool is_of_broker, std::int32_t node) {
+void Tracker::see(Alert alert, bool is_of_broker, std::int32_t node, bool is_planned) {
   const std::pair key(alert.code, alert.subject);
   const std::size_t most = alert.severity == Severity::error ? 2 * kMostAlerts : kMostAlerts;
   if (muted_codes_.contains(alert.code) || (entries_.size() >= most && !entries_.contains(key))) return;
@@ -81,7 +81,7 @@ void Tracker::see(Alert alert, bool is_of_broker, std::int32_t node) {
   entry.alert = std::move(alert);
   entry.is_of_broker = is_of_broker;
   entry.node = node;
-  entry.sightings = std::min(entry.sightings + 1, kRoundsToOpen);
+  entry.sightings = is_planned ? 0 : std::min(entry.sightings + 1, kRoundsToOpen);
   entry.absences = 0;
 }
 

@@ -43,7 +43,7 @@ class Tracker {
     int sightings = 0, absences = 0;
   };
 
-  void see(Alert alert, bool is_of_broker, std::int32_t node = 0);
+  void see(Alert alert, bool is_of_broker, std::int32_t node = 0, bool is_planned = false);
   void age(const BrokerAnswer& answer);
   bool has_cause(const Alert& effect, bool counts_fading) const;
 

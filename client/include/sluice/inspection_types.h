@@ -91,6 +91,7 @@ struct ClusterProblem {
   std::string severity = {};  ///< `error`, `warning` or `notice`
   std::string text = {}, advice = {};
   std::int32_t node = 0;  ///< the node that has found it in itself; 0 = it is a problem of the cluster
+  bool planned = false;   ///< a node has stopped in order less than 2 minutes ago, so this should raise no alert yet
 };
 /// The answer of Admin::problems().
 struct ProblemReport {

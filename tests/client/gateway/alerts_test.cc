@@ -137,6 +137,15 @@ TEST_F(Alerts, AlertmanagerGetsThemEachMinuteAndAnEndForTheOldSeverity) {
   EXPECT_EQ(rounds(20, {}), "4a +c/;5a -c/;");
 }
 
+TEST_F(Alerts, APlannedRestartRaisesNoAlertUntilItLastsTooLong) {
+  start();
+  ClusterProblem down{"nodes_down", "2", "warning"};
+  down.planned = true;
+  EXPECT_EQ(rounds(8, {down}), "");
+  down.planned = false;
+  EXPECT_EQ(rounds(3, {down}), "2a +nodes_down/2;");
+}
+
 TEST_F(Alerts, AnEffectWaitsUntilItHasOutlastedItsCause) {
   start();
   const ClusterProblem two{"nodes_down", "2"}, three{"nodes_down", "3"};

@@ -17,7 +17,8 @@ struct PlannedChanges : QuietTrio {
         if (!node->life()->api(0).context().draining)
           node->life()->unit(0).own_status([seen](const NodeStatus& status) {
             for (const char* const code : {"groups_without_leader", "link_broken", "replicas_behind", "nodes_down"})
-              if (std::ranges::count(status.problems, code, &Problem::code) > 0) seen->insert(code);
+              for (const Problem& one : status.problems)
+                if (one.code == code) seen->insert(one.code + (one.is_planned ? " as planned" : ""));
           });
     return *seen;
   }
@@ -26,10 +27,25 @@ struct PlannedChanges : QuietTrio {
 TEST_F(PlannedChanges, ARestartShowsOnlyThatTheNodeIsDown) {
   Machine& node = controller();
   node.stop();
-  EXPECT_EQ(problems_during(Millis(3'000)), Codes{"nodes_down"});
+  EXPECT_EQ(problems_during(Millis(3'000)), Codes{"nodes_down as planned"});
   node.boot();
-  EXPECT_EQ(problems_during(Millis(4'000)), Codes{"nodes_down"});
+  EXPECT_EQ(problems_during(Millis(4'000)), Codes{"nodes_down as planned"});
   await_whole();
+  run_for(Millis(1'000));
+  node.die(false);
+  run_for(Millis(3'000));
+  EXPECT_EQ(problems_during(Millis(100)), Codes{"nodes_down"});
+}
+
+TEST_F(PlannedChanges, ANodeThatStaysAwayIsNoRestart) {
+  Machine& node = other_than(controller());
+  controller().life()->api(0).members().drain(node.id(), true, {}, [](const Result<void>&) {});
+  await("it has nothing to hand over", [&] { return view_at(node).led_by(node.id()).empty(); });
+  node.stop();
+  run_for(LastingFaults::kRestartWithin - Millis(2'000));
+  EXPECT_EQ(problems_during(Millis(100)), Codes{"nodes_down as planned"});
+  run_for(Millis(4'000));
+  EXPECT_EQ(problems_during(Millis(100)), Codes{"nodes_down"});
 }
 
 TEST_F(PlannedChanges, AFaultThatLastsIsAProblem) {
