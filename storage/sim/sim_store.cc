@@ -33,16 +33,17 @@ SimNodePtr new_directory() {
   return node;
 }
 
-void visit_files(const SimNode& directory, const std::string& path,
-                 const std::function<void(const std::string&, const SimNode&)>& visit) {
+void list_files(const SimNode& directory, const std::string& path, std::vector<std::string>& paths) {
   for (const auto& [name, node] : directory.entries) {
     const std::string at = path + "/" + name;
-    if (node->is_directory) {
-      visit_files(*node, at, visit);
-    } else {
-      visit(at, *node);
-    }
+    node->is_directory ? list_files(*node, at, paths) : paths.push_back(at);
   }
+}
+
+std::uint64_t bytes_below(const SimNode& node) {
+  std::uint64_t bytes = node.content.view().allocated_bytes();
+  for (const auto& entry : node.entries) bytes += bytes_below(*entry.second);
+  return bytes;
 }
 
 std::vector<std::byte> all_of(const SparseBytes& bytes) {
@@ -218,12 +219,7 @@ SimStore::Outcome SimStore::outcome_of(SimOp op, const std::string& path) {
   return outcome;
 }
 
-std::uint64_t SimStore::used_bytes() const {
-  std::uint64_t used = 0;
-  visit_files(*root_, "",
-              [&used](const std::string&, const SimNode& node) { used += node.content.view().allocated_bytes(); });
-  return used;
-}
+std::uint64_t SimStore::used_bytes() const { return bytes_below(*root_); }
 
 storage::DiskSpace SimStore::space() const {
   if (capacity_bytes_ == 0) return {kUnlimitedBytes, kUnlimitedBytes, free_files_};
@@ -325,7 +321,7 @@ Result<std::vector<std::byte>> SimStore::read_durable(const std::string& path) c
 
 std::vector<std::string> SimStore::files() const {
   std::vector<std::string> paths;
-  visit_files(*root_, "", [&paths](const std::string& path, const SimNode&) { paths.push_back(path); });
+  list_files(*root_, "", paths);
   std::sort(paths.begin(), paths.end());
   return paths;
 }
