@@ -33,7 +33,6 @@ TEST_F(ClientSimulation, KeepsItsPromisesUnderEverySeed) {
   Billing::Counts billed;
   Transfers::Counts transfers;
   Tally::Counts tallied;
-  Chores::Counts chores;
   const std::uint64_t count = run_every_seed(world_of, [&](ClientWorld& world) {
     world_counts.cuts += world.counts().cuts;
     world_counts.blocks += world.counts().blocks;
@@ -62,12 +61,6 @@ TEST_F(ClientSimulation, KeepsItsPromisesUnderEverySeed) {
     transfers.copied += world.users().transfers->counts().copied;
     tallied.steps += world.users().tally->counts().steps;
     tallied.conflicts += world.users().tally->counts().conflicts;
-    if (const auto& queue = world.users().chores) {
-      chores.done += queue->counts().done;
-      chores.repeated += queue->counts().repeated;
-      chores.lost += queue->counts().lost;
-      chores.closed += queue->counts().closed;
-    }
     asked.replies += world.users().asking->counts().replies;
     asked.unserved += world.users().asking->counts().unserved;
     asked.busy += world.users().asking->counts().busy;
@@ -101,9 +94,6 @@ TEST_F(ClientSimulation, KeepsItsPromisesUnderEverySeed) {
   EXPECT_GT(transfers.unknown, count / 10);  // their number depends on the latency of the simulated network
   EXPECT_GT(tallied.steps, count * 10);
   EXPECT_GT(tallied.conflicts, count * 3);
-  EXPECT_GT(chores.done, count * 10);
-  EXPECT_GT(chores.repeated, count * 2);
-  EXPECT_GT(std::min(chores.lost, chores.closed), count / 4);
   EXPECT_GT(asked.replies, count * 50);
   EXPECT_GT(asked.unserved, count);
   EXPECT_GT(asked.busy, count);
@@ -116,18 +106,16 @@ TEST_F(ClientSimulation, IsTheSameForTheSameSeed) { run_twice(world_of); }
 FailoverWorld failover_world_of(std::uint64_t seed) { return FailoverWorld(seed); }
 
 TEST_F(ClientSimulation, OutlivesFailingNodesUnderEverySeed) {
-  std::uint64_t failures = 0, received = 0, done = 0, processed = 0, replies = 0, chores = 0;
+  std::uint64_t failures = 0, received = 0, done = 0, processed = 0, replies = 0;
   const std::uint64_t count = run_every_seed(failover_world_of, [&](FailoverWorld& world) {
     failures += world.failures();
     received += world.users().flow->counts().received;
     done += world.users().jobs->counts().done;
     processed += world.users().billing->counts().processed;
     replies += world.users().asking->counts().replies;
-    if (world.users().chores) chores += world.users().chores->counts().done;
   });
   EXPECT_GE(failures, count);
   EXPECT_GT(std::min({received, done, processed, replies}), count * 50);
-  EXPECT_GE(chores, count / 100 * 300);
 }
 
 TEST_F(ClientSimulation, AMemberThatClosesDuringAnElectionGivesItsClaimBack) {

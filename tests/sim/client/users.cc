@@ -34,14 +34,12 @@ Users::Users(SimScheduler& scheduler, SimNetwork& network, Random& random, Promi
   const std::chrono::hours patience(1);
   const std::vector holders = {add_process(patience), add_process(patience)};
   tally.emplace(promises, random.next(), holders);
-  if (random.one_in(3)) chores.emplace(promises, random.next(), holders);
 }
 
 Users::~Users() {
   // The handles go first: they belong to the clients, which end with their processes.
   transfers.reset();
   tally.reset();
-  chores.reset();
   billing.reset();
   jobs.reset();
   asking.reset();
@@ -67,7 +65,6 @@ void Users::step(bool busy) {
   billing->step(busy);
   transfers->step(busy);
   tally->step(busy);
-  if (chores) chores->step(busy);
 }
 
 std::string Users::unsettled() const {
@@ -76,7 +73,6 @@ std::string Users::unsettled() const {
   if (!billing->settled()) return billing->unsettled();
   if (std::string missing = transfers->unsettled(); !missing.empty()) return missing;
   if (std::string missing = tally->unsettled(); !missing.empty()) return missing;
-  if (chores && !chores->unsettled().empty()) return chores->unsettled();
   return asking->settled() ? "" : "requests are under way or unanswered";
 }
 

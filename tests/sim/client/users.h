@@ -4,7 +4,6 @@
 
 #include "tests/sim/client/asking.h"
 #include "tests/sim/client/billing.h"
-#include "tests/sim/client/chores.h"
 #include "tests/sim/client/flow.h"
 #include "tests/sim/client/jobs.h"
 #include "tests/sim/client/tally.h"
@@ -37,7 +36,6 @@ class Users {
   std::optional<Billing> billing;
   std::optional<Transfers> transfers;
   std::optional<Tally> tally;
-  std::optional<Chores> chores;  ///< only some worlds have them, which saves time
 
  private:
   SimScheduler& scheduler_;

@@ -12,7 +12,8 @@ namespace sluice::client::sim::combined {
 namespace {
 
 /// The advice offers these for work that nobody needs, and all work of this world is needed.
-constexpr std::array kWaysToGiveUp = {"queue delete", "queue purge", "--remove-topic", "group delete", "group mute"};
+constexpr std::array kWaysToGiveUp = {"queue delete", "queue purge", "--remove-topic",
+                                      "group delete", "group mute",  "queue mute"};
 
 struct Command {
   Scene& scene;
@@ -67,6 +68,7 @@ struct Command {
     if (text == "topic trim") return trim();
     if (has("queue set")) return set_queue();
     if (has("queue resume")) return must([&] { return admin.resume_queue(word_behind("resume")); });
+    scene.has_redriven |= has("queue redrive");
     if (has("queue redrive")) return must([&] { return admin.redrive_jobs(word_behind("redrive")); });
     if (has("queue peek"))
       return must([&] { return admin.peek_jobs(word_behind("peek"), {has("--dead") ? "dead" : ""}); });

@@ -6,39 +6,22 @@
 
 namespace sluice::client::sim::combined {
 
-void Reader::step() {
-  if (!client_ && scene_.now() >= opens_at_) client_ = scene_.log_in(topic.name);
-  if (client_) work();
-}
-
-void Reader::restart_after(Nanos time) {
-  scene_.count("restarted readers", name);
-  drop_handles();
-  client_.reset();
-  ++lives_;
-  opens_ = false;
-  opens_at_ = scene_.now() + time;
-}
-
-void Reader::judge_end(const Error& error) {
-  opens_at_ = scene_.now() + 500ms;
-  if (error.code == ErrorCode::unauthorized && topic.was_revoked) return scene_.count("refused readers", name);
-  // A consumer may not add the new topic to a queue with `keep`.
-  if ((error.code == ErrorCode::unauthorized || error.code == ErrorCode::unknown_topic ||
-       error.code == ErrorCode::not_found) &&
-      topic.deletions > 0)
-    return;
-  scene_.violate(fmt::format("{} ends: {}", name, error.text()));
+std::string Reader::unseen(const Contents& contents, const std::set<std::size_t>& seen, const std::string& event) {
+  for (const auto& [number, stored] : contents)
+    if (!seen.contains(number))
+      return fmt::format("{} has not got record {} at {}/{}", name, number, stored.partition, stored.offset);
+  scene_.count(event, name);
+  return {};
 }
 
 // ---- Groups ----
 
-void GroupReader::work() {
+void GroupReader::step() {
   const auto join = [this](const Client& client) {
     return client.subscribe({.topics = {topic.name}, .from = Position::start(), .group = name});
   };
   for (std::optional<Subscriber>& member : members_) {
-    if (!scene_.one_in(3) || !keep_open(member, join)) continue;
+    if (!scene_.one_in(3) || !program_.keep_open(member, join)) continue;
     for (auto batch = member->poll(0ms); batch && !batch->empty(); batch = member->poll(0ms)) {
       for (const Record& record : *batch) seen_.insert(topic.number_of(record));
       batch->release();
@@ -46,22 +29,22 @@ void GroupReader::work() {
   }
 }
 
-void GroupReader::drop_handles() {
+void GroupReader::restart_after(Nanos time) {
   for (std::optional<Subscriber>& member : members_) member.reset();
+  program_.restart_after(time);
 }
 
-std::string GroupReader::waiting_work(const Contents& contents) {
-  for (const auto& [number, stored] : contents)
-    if (!seen_.contains(number))
-      return fmt::format("{} has not got record {} at {}/{}", name, number, stored.partition, stored.offset);
-  scene_.count("checked groups", name);
-  return {};
-}
+std::string GroupReader::waiting_work(const Contents& contents) { return unseen(contents, seen_, "checked groups"); }
 
 // ---- Views ----
 
-void ViewReader::work() {
-  keep_open(view_, [this](const Client& client) { return client.key_value(topic.name, {.create = false}); });
+void ViewReader::step() {
+  program_.keep_open(view_, [this](const Client& client) { return client.key_value(topic.name, {.create = false}); });
+}
+
+void ViewReader::restart_after(Nanos time) {
+  view_.reset();
+  program_.restart_after(time);
 }
 
 /// The topic has one writer, so a key's highest number also has its latest timestamp.

@@ -1,6 +1,5 @@
-// The programs that read a Topic with the library: the members of a consumer group, a key-value view, or the workers of
-// a queue (queue_reader.h). Each is a process that may only consume. A program whose handle has ended opens a new one,
-// but only a revoked right or a deleted topic may end a handle. Owner: World. Thread safety: one thread.
+// The readers of a Topic: the members of a consumer group, a key-value view, a queue with its workers (queue_reader.h),
+// or a consumer of Kafka (kafka_reader.h). Owner: World. Thread safety: one thread.
 #pragma once
 
 #include <sluice/key_value.h>
@@ -8,10 +7,9 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
-#include "tests/sim/combined/topic.h"
+#include "tests/sim/combined/program.h"
 
 namespace sluice::client::sim::combined {
 
@@ -21,9 +19,9 @@ class Reader {
       : topic(read), name(read.name + "-" + kind), scene_(scene) {}
   virtual ~Reader() = default;
 
-  void step();
+  virtual void step() = 0;
   /// Ends the process. A new one starts after this time.
-  void restart_after(Nanos time);
+  virtual void restart_after(Nanos time) = 0;
   /// Names some work that the reader has not done; empty: there is none. It may run the world.
   virtual std::string waiting_work(const Contents& contents) = 0;
 
@@ -31,44 +29,22 @@ class Reader {
   const std::string name;
 
  protected:
-  /// Keeps a handle open, and returns whether it can be used.
-  template <class Handle, class Open>
-  bool keep_open(std::optional<Handle>& handle, Open open) {
-    if (handle && handle->failure()) judge_end(*std::exchange(handle, std::nullopt)->failure());
-    if (handle || opens_ || scene_.now() < opens_at_) return handle.has_value();
-    opens_ = true;
-    scene_.when(open(*client_), [this, &handle, life = lives_](const Result<Handle>& opened) {
-      if (life != lives_) return;
-      opens_ = false;
-      if (opened) handle = *opened;
-      if (!opened && !is_passing(opened.error())) judge_end(opened.error());
-    });
-    return false;
-  }
+  /// Names a record that is not among `seen`. If there is none, it counts the event.
+  std::string unseen(const Contents& contents, const std::set<std::size_t>& seen, const std::string& event);
 
   Scene& scene_;
-
- private:
-  virtual void work() = 0;
-  virtual void drop_handles() = 0;
-  void judge_end(const Error& error);
-
-  std::optional<Client> client_;
-  SteadyTime opens_at_{0};
-  std::uint32_t lives_ = 0;
-  bool opens_ = false;
 };
 
 /// The group must get each record that stays in the topic.
 class GroupReader final : public Reader {
  public:
   GroupReader(Scene& scene, Topic& read) : Reader(scene, read, "group"), members_(1 + scene.below(2)) {}
+  void step() override;
+  void restart_after(Nanos time) override;
   std::string waiting_work(const Contents& contents) override;
 
  private:
-  void work() override;
-  void drop_handles() override;
-
+  Program program_{scene_, topic, name};
   std::vector<std::optional<Subscriber>> members_;
   std::set<std::size_t> seen_;
 };
@@ -77,12 +53,12 @@ class GroupReader final : public Reader {
 class ViewReader final : public Reader {
  public:
   ViewReader(Scene& scene, Topic& read) : Reader(scene, read, "view") {}
+  void step() override;
+  void restart_after(Nanos time) override;
   std::string waiting_work(const Contents& contents) override;
 
  private:
-  void work() override;
-  void drop_handles() override { view_.reset(); }
-
+  Program program_{scene_, topic, name};
   std::optional<KeyValue> view_;
 };
 

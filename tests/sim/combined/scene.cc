@@ -15,6 +15,7 @@ bool is_passing(const Error& error) {
 
 Scene::Scene(std::uint64_t seed) : Fleet(seed, 100ms) {
   network_.make_local();
+  delay_look_ups(0s);
   settings_.topics_auto_create = false;
   settings_.cluster_copy_bytes_per_s = 4U << 20;
   settings_.disk_reserve_bytes = 256U << 10;
@@ -86,7 +87,7 @@ Client Scene::log_in(const std::string& user) {
   options.brokers.front() =
       fmt::format("sluice://{0}:{0}@{1}:{2}", user, options.brokers.front(), broker::sim::kSimNativePort);
   const auto& runtime = runtimes_.emplace_back(std::make_shared<SimRuntime>(scheduler_, network_, random_.next()));
-  runtime->delay_look_ups(look_up_delay_);
+  runtime->delay_look_ups(network_.look_up_delay().value());
   options.log = [user, owner = runtime->owner()](LogLevel, std::string_view line) {
     log_info("client {} of {}: {}", owner, user, line);
   };
@@ -94,8 +95,21 @@ Client Scene::log_in(const std::string& user) {
 }
 
 void Scene::delay_look_ups(Nanos delay) {
-  look_up_delay_ = delay;
+  network_.delay_look_ups(delay);
   for (const auto& runtime : runtimes_) runtime->delay_look_ups(delay);
+}
+
+void Scene::disturb_network() {
+  if (one_in(8) && network_.cut_one()) count("cut connections");
+  if (!one_in(40)) return;
+  // The first process is the operator's. A late copy of its command could undo the next one.
+  const OwnerId process = runtimes_[1 + below(runtimes_.size() - 1)]->owner();
+  const Millis time = between(5ms, 3s);
+  count("processes that are cut off", std::to_string(process));
+  for (const Machine* const machine : running()) {
+    network_.block(process, machine->owner());
+    scheduler_.schedule_after(time, 0, [this, process, node = machine->owner()] { network_.unblock(process, node); });
+  }
 }
 
 }  // namespace sluice::client::sim::combined

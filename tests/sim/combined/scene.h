@@ -55,8 +55,10 @@ class Scene final : public broker::sim::Fleet {
   std::string lack_of_cluster() const;
   /// Starts a process. Each user's secret is its name.
   Client log_in(const std::string& user);
-  /// It applies to all processes, also to later ones.
+  /// It applies to all nodes and processes, also to later ones.
   void delay_look_ups(Nanos delay);
+  /// Sometimes cuts a connection, or keeps a process from all nodes for up to three seconds.
+  void disturb_network();
 
   /// Calls `then` in the first step in which the call has its outcome.
   template <class T>
@@ -79,6 +81,7 @@ class Scene final : public broker::sim::Fleet {
   Client client;  ///< the operator's
   Admin admin;
   Traffic traffic = Traffic::none;
+  bool has_redriven = false;  ///< so dead jobs may run again
   std::function<void()> each_step = [] {};
   std::map<std::string, std::uint64_t> events;
 
@@ -89,7 +92,6 @@ class Scene final : public broker::sim::Fleet {
   const CallsBack calls_back_{this};
   std::vector<std::shared_ptr<SimRuntime>> runtimes_;
   std::list<std::function<bool()>> calls_;
-  Nanos look_up_delay_{0};
 };
 
 }  // namespace sluice::client::sim::combined

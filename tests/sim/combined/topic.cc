@@ -8,9 +8,6 @@
 #include "protocol/base/log.h"
 
 namespace sluice::client::sim::combined {
-namespace {
-constexpr const char* kNumberHeader = "number";
-}
 
 Topic::Topic(Scene& scene, std::string topic_name)
     : name(std::move(topic_name)),
@@ -28,7 +25,7 @@ Topic::Topic(Scene& scene, std::string topic_name)
 void Topic::step() {
   // A topic that deletes records may cause true problems.
   const bool is_on = scene_.traffic == Scene::Traffic::rough ||
-                     (scene_.traffic == Scene::Traffic::steady && !has_compacted_ && !has_expired_);
+                     (scene_.traffic == Scene::Traffic::steady && !has_compacted_ && !has_expired_ && !limits_bytes_);
   const bool writes = is_on && calls_ < 10 && scene_.one_in(15);
   if (transactional_) return step_transactions(writes);
   if (writes) publish();
@@ -97,14 +94,32 @@ void Topic::end_transaction() {
 
 std::vector<Setting> Topic::draw_policy() {
   const bool compacts = scene_.one_in(2), expires = scene_.one_in(3);
+  limits_bytes_ = scene_.one_in(6);
+  has_limited_bytes |= limits_bytes_;
+  if (limits_bytes_) scene_.count("topics with retention.bytes", name);
   has_compacted_ |= compacts;
   has_expired_ |= expires;
-  const std::string policy = !compacts ? "delete" : expires ? "compact,delete" : "compact";
+  const std::string policy = !compacts ? "delete" : expires || limits_bytes_ ? "compact,delete" : "compact";
   scene_.count("topics with " + policy, expires ? name + ", which expires" : name);
   return {{"cleanup.policy", policy},
           {"retention.ms", expires ? std::to_string(scene_.between(500ms, 4s).count()) : "-1"},
+          {"retention.bytes", limits_bytes_ ? std::to_string(200 + scene_.below(1500)) : "-1"},
           {"delete.retention.ms", purges_tombstones_ ? "1000" : "86400000"},
           {"max.compaction.lag.ms", "500"}};
+}
+
+/// `retention.bytes` deletes only whole segments, and no client may ask for such short ones.
+void Topic::shorten_segments() {
+  if (!limits_bytes_) return;
+  for (const Machine* const machine : scene_.running())
+    for (std::int32_t nth = 0; machine->serves() && std::cmp_less(nth, partitions_); ++nth) {
+      const auto at = broker::sim::replica_on(*machine->life(), {name, PartitionIndex(nth)});
+      if (at.replica == nullptr || !at.replica->ready()) continue;
+      broker::TopicSettings settings = at.partition->state.settings();
+      settings.segment_ms = 500;
+      at.replica->submit(broker::AlterPartitionCommand{at.partition->state.id(), settings},
+                         [](const base::Result<std::uint64_t>&) {});
+    }
 }
 
 void Topic::create() {
@@ -114,11 +129,13 @@ void Topic::create() {
                        .settings = in_memory ? std::vector<Setting>{{"storage", "memory"}} : draw_policy()};
   (void)scene_.insist("creating " + name, [&] { return scene_.admin.create_topic(spec); }, ErrorCode::topic_exists);
   first_of_this_life = ledger.size();
+  shorten_segments();
 }
 
 void Topic::delete_and_create() {
   scene_.count("deleted topics", name);
   ++deletions;
+  first_of_this_life = SIZE_MAX;
   (void)scene_.insist("deleting " + name, [&] { return scene_.admin.delete_topic(name); }, ErrorCode::unknown_topic);
   scene_.run_for(scene_.between(0ms, 500ms));
   create();
@@ -163,12 +180,13 @@ void Topic::change_settings() {
   std::vector<SettingChange> changes;
   for (const Setting& setting : draw_policy()) changes.push_back({setting.name, setting.value});
   (void)scene_.insist("altering " + name, [&] { return scene_.admin.alter_topic(name, changes); });
+  shorten_segments();
 }
 
 // ---- Checks ----
 
-std::size_t Topic::number_of(const Record& record) const {
-  const std::size_t number = std::stoul(std::string(record.header(kNumberHeader).value()));
+std::size_t Topic::number_in(std::string_view header) const {
+  const std::size_t number = std::stoul(std::string(header));
   if (ledger.at(number).fate == Written::Fate::aborted || (open_ && number >= first_open_))
     scene_.violate(fmt::format("record {} of {} is read, and was not committed", number, name));
   return number;
@@ -202,7 +220,7 @@ void Topic::check(const Contents& contents) {
   for (std::size_t number = first_of_this_life; scene_.ok() && number < ledger.size(); ++number) {
     const Written& record = ledger[number];
     if (record.fate != Written::Fate::acknowledged || contents.contains(number)) continue;
-    if ((was_trimmed || has_expired_) && record.place.offset < starts.at(record.place.partition).offset) continue;
+    if (may_have_moved_start() && record.place.offset < starts.at(record.place.partition).offset) continue;
     const auto replaces = [&](const Written& later) {
       return later.key == record.key && later.fate != Written::Fate::aborted;
     };

@@ -14,6 +14,8 @@
 
 namespace sluice::client::sim::combined {
 
+inline constexpr const char* kNumberHeader = "number";
+
 struct Written {
   enum class Fate : std::uint8_t { unknown, acknowledged, aborted };
   std::string key;
@@ -37,7 +39,10 @@ class Topic {
   void step();
   bool is_writing() const { return calls_ > 0 || open_.has_value(); }
   /// Checks a record that a reader has got, and returns its place in the ledger.
-  std::size_t number_of(const Record& record) const;
+  std::size_t number_of(const Record& record) const { return number_in(record.header(kNumberHeader).value()); }
+  std::size_t number_in(std::string_view header) const;
+  std::uint32_t partitions() const { return partitions_; }
+  bool may_have_moved_start() const { return was_trimmed || has_limited_bytes || has_expired_; }
 
   // These run the world until they are done.
   void create();
@@ -53,10 +58,11 @@ class Topic {
   std::vector<Written> ledger;
   std::size_t first_of_this_life = 0;  ///< earlier records may have gone to a topic that is deleted
   std::uint32_t deletions = 0;
-  bool was_trimmed = false, was_revoked = false;
+  bool was_trimmed = false, was_revoked = false, has_limited_bytes = false;
 
  private:
   std::vector<Setting> draw_policy();
+  void shorten_segments();
   void write(const std::function<void(const Message&)>& send);
   void publish();
   void step_transactions(bool writes);
@@ -69,6 +75,7 @@ class Topic {
   const bool transactional_, purges_tombstones_ = scene_.one_in(3);
   std::uint32_t partitions_ = 0;
   bool has_compacted_ = false, has_expired_ = false;  ///< its settings have allowed that at some time
+  bool limits_bytes_ = false;
   Client client_;
   Producer producer_;
   std::optional<TransactionWriter> writer_;

@@ -6,6 +6,7 @@
 
 #include "broker/core/access/rows.h"
 #include "protocol/sasl/crypto.h"
+#include "tests/sim/combined/kafka_reader.h"
 
 namespace sluice::client::sim::combined {
 namespace {
@@ -36,14 +37,16 @@ std::string World::run() {
   scene_.grow_to(1);
   await_cluster();
   if (scene_.ok()) add_users();
-  if (!scene_.one_in(3)) scene_.grow_to(3);
+  // Five idle minutes of a cluster cost as much as several other seeds.
+  const bool neglects_in_cluster = seed_ % 50 == 0;
+  if (neglects_in_cluster || !scene_.one_in(3)) scene_.grow_to(3);
   await_cluster();
   scene_.client = scene_.log_in(kAdministrator);
   scene_.admin = scene_.client.admin();
   for (const char* const name : kTopicNames) add_topic(name);
   scene_.each_step = [this] { step(); };
-  // Five idle minutes are cheap only on a single node.
-  if (scene_.machines().size() == 1 && !queues_.empty() && scene_.one_in(3)) neglect(*queues_.front());
+  if (!queues_.empty() && (neglects_in_cluster || (scene_.machines().size() == 1 && scene_.one_in(4))))
+    neglect(*queues_.front());
   locks_.begin();
   for (int round = 0; round < 2 && scene_.ok(); ++round) play_round();
   locks_.wind_down();
@@ -84,6 +87,7 @@ void World::add_topic(const std::string& name) {
   const bool has_queue = !topic.in_memory && !scene_.one_in(3), has_view = !topic.in_memory && scene_.one_in(2);
   if (scene_.one_in(2) || (!has_queue && !has_view)) readers_.push_back(std::make_unique<GroupReader>(scene_, topic));
   if (has_view) readers_.push_back(std::make_unique<ViewReader>(scene_, topic));
+  if (!topic.in_memory && scene_.one_in(2)) readers_.push_back(std::make_unique<KafkaReader>(scene_, topic));
   if (!has_queue) return;
   auto queue = std::make_unique<QueueReader>(scene_, topic);
   queues_.emplace_back(queue.get())->create();
@@ -95,6 +99,7 @@ void World::step() {
   for (const auto& reader : readers_) reader->step();
   if (scene_.traffic != Scene::Traffic::none) tables_.step();
   if (scene_.now() < storm_until_ && scene_.one_in(70)) scene_.trouble();
+  if (scene_.now() < storm_until_ && has_bad_network_) scene_.disturb_network();
   for (const auto& machine : scene_.machines())
     if (!machine->is_on() && scene_.one_in(60)) machine->boot();
 }
@@ -111,6 +116,7 @@ void World::play_round() {
   if (fault >= storm) {
     scene_.count("storms");
     storm_until_ = scene_.now() + 4s;
+    has_bad_network_ = fault > storm;
   }
   for (std::uint32_t actions = 2 + scene_.below(3); actions > 0 && scene_.ok(); --actions) {
     fault == pauses ? pause_controller() : scene_.run_for(scene_.between(0ms, 1500ms));

@@ -46,6 +46,8 @@ class World {
   void pause_controller();
   void slow_down_look_ups();
   void fill_disks();
+  void shrink_disks();
+  void run_neighbours();
   void write_bulk(std::uint64_t bytes);
   void free_disks();
 
@@ -64,6 +66,7 @@ class World {
   std::vector<std::unique_ptr<Reader>> readers_;
   std::vector<QueueReader*> queues_;  ///< among the readers
   SteadyTime storm_until_{0};
+  bool has_bad_network_ = false;
 };
 
 }  // namespace sluice::client::sim::combined

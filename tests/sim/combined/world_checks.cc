@@ -63,11 +63,13 @@ void World::settle() {
   }
 }
 
-/// Somebody forgets a pause, or the worker ends or hangs.
+/// Somebody forgets a pause, or the workers end or hang.
 void World::neglect(QueueReader& queue) {
   enum Way : std::uint8_t { paused, ended, hung };
   const std::uint32_t way = scene_.below(hung + 1);
-  scene_.count("neglected queues", fmt::format("{} in way {}", queue.name, way));
+  scene_.run_for(1s);  // the workers start
+  scene_.count(scene_.machines().size() == 1 ? "neglected queues" : "neglected queues of clusters",
+               fmt::format("{} in way {}", queue.name, way));
   if (way == paused) (void)scene_.insist("pausing", [&] { return scene_.admin.pause_queue(queue.name); });
   if (way == ended) queue.restart_after(1h);
   if (way == hung) queue.hang();

@@ -1,4 +1,4 @@
-// The faults that World adds to those of Fleet: a paused controller, slow name look-ups, and unequal disks that fill.
+// The faults that World adds to those of Fleet: a paused controller, slow name look-ups, and disks that fill.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -31,7 +31,7 @@ void World::pause_controller() {
   scene_.run_for(500ms);
 }
 
-/// A look-up may take longer than an attempt to connect. A new process knows no address yet.
+/// A look-up may take longer than an attempt to connect. A new process or node knows no address yet.
 void World::slow_down_look_ups() {
   scene_.count("slow name servers");
   scene_.delay_look_ups(scene_.between(500ms, 2s));
@@ -44,6 +44,28 @@ void World::fill_disks() {
   (void)scene_.insist(
       "creating the large topic", [&] { return scene_.admin.create_topic({kBulk, kBulkPartitions}); },
       ErrorCode::topic_exists);
+  scene_.one_in(3) ? run_neighbours() : shrink_disks();
+  free_disks();
+}
+
+/// Other programs take each free byte of some disks for a while, and keep it.
+void World::run_neighbours() {
+  write_bulk(kMostRoomBytes);
+  std::vector<Machine*> shared;
+  for (Machine* const machine : scene_.running()) {
+    bool has_all = true;  // otherwise the topic's deletion can't free enough
+    for (std::int32_t nth = 0; nth < kBulkPartitions; ++nth)
+      has_all &= broker::sim::replica_on(*machine->life(), {kBulk, PartitionIndex(nth)}).replica != nullptr;
+    if (has_all && (shared.empty() || !scene_.one_in(3))) shared.push_back(machine);
+  }
+  scene_.run_for(scene_.between(0ms, 1500ms));
+  for (const Machine* const machine : shared) scene_.count("neighbours", machine->host());
+  for (const SteadyTime end = scene_.now() + scene_.between(10ms, 3s); scene_.ok() && scene_.now() < end;
+       scene_.run_for(10ms))
+    for (Machine* const machine : shared) machine->store().set_capacity(machine->store().used_bytes());
+}
+
+void World::shrink_disks() {
   const std::uint64_t min_free_bytes = scene_.settings().disk_min_free_bytes;
   const auto& machines = scene_.machines();
   const std::size_t first = scene_.below(machines.size());
@@ -60,7 +82,6 @@ void World::fill_disks() {
     machines[first]->die(false);
     machines[first]->boot();
   }
-  free_disks();
 }
 
 /// It ends earlier if the cluster refuses records.

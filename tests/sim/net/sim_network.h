@@ -6,6 +6,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -47,6 +48,9 @@ class SimNetwork {
   /// All connections count as those within one machine, so clients log in without TLS.
   void make_local() { is_local_ = true; }
   bool is_local() const { return is_local_; }
+  /// Gives the nodes a name server that answers after this time. Without one, each host is an address itself.
+  void delay_look_ups(Nanos delay) { look_up_delay_ = delay; }
+  std::optional<Nanos> look_up_delay() const { return look_up_delay_; }
 
   // For connections and listeners.
   SimScheduler& scheduler() { return scheduler_; }
@@ -69,6 +73,7 @@ class SimNetwork {
   std::set<std::pair<OwnerId, OwnerId>> blocked_;
   int last_port_ = 20'000;
   int last_client_port_ = 40'000;
+  std::optional<Nanos> look_up_delay_;
   bool is_local_ = false;
 };
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <limits>
 
+#include "protocol/transport/net/name_cache.h"
+
 namespace sluice::broker::sim {
 namespace {
 
@@ -11,10 +13,21 @@ constexpr std::uint64_t kTurnDelayNanos = 5'000;
 
 }  // namespace
 
-DialPeer dial_simulated(sluice::sim::SimNetwork& network, OwnerId owner) {
-  return [&network, owner](const std::string& host, int port, ShardId shard, auto done) {
-    network.connect(owner, host, port + static_cast<int>(shard.value), std::move(done));
-    return UniqueFunction<void()>();
+DialPeer dial_simulated(sluice::sim::SimNetwork& network, SimClock& clock) {
+  const auto look_up = [&network, &clock](const std::string& host, NameCache::Done done) {
+    clock.call_after(network.look_up_delay().value(),
+                     [host, done = std::move(done)]() mutable { done(std::vector{host}); });
+  };
+  return [&network, owner = clock.owner(), names = std::make_shared<NameCache>(clock, look_up, NameCache::kForNodes)](
+             const std::string& host, int port, ShardId shard, auto done) {
+    const auto given_up = std::make_shared<bool>(false);
+    NameCache::Done found = [&network, owner, port, shard, given_up,
+                             done = std::move(done)](const NameCache::Addresses& all) mutable {
+      if (!*given_up)
+        network.connect(owner, all.value().front(), port + static_cast<int>(shard.value), std::move(done));
+    };
+    network.look_up_delay() ? names->resolve(host, std::move(found)) : found(std::vector{host});
+    return UniqueFunction<void()>([given_up] { *given_up = true; });
   };
 }
 
@@ -68,7 +81,7 @@ void NodeLife::connect_peers(sluice::sim::SimNetwork& network, const std::string
   for (std::uint32_t nth = 0; nth < shard_count(); ++nth) {
     ShardThread& shard = *shards_[nth];
     shard.unit->connect_peers(
-        {dial_simulated(network, owner_), life, std::string(NodeAccess::kKeyBytes, 'k'), {}, [this](const Error&) {
+        {dial_simulated(network, shard.clock), life, std::string(NodeAccess::kKeyBytes, 'k'), {}, [this](const Error&) {
            dismissed_ = true;
          }});
     shard.peer_listener = network.listen(owner_, host, kSimPeerPort + static_cast<int>(nth));

@@ -25,7 +25,7 @@ using sluice::sim::SimStore;
 
 /// In a simulation each shard has its own port for other nodes: this one, plus its number.
 inline constexpr int kSimPeerPort = 4152;
-DialPeer dial_simulated(sluice::sim::SimNetwork& network, OwnerId owner);
+DialPeer dial_simulated(sluice::sim::SimNetwork& network, SimClock& clock);
 
 /// The mailbox from one shard to another: it delivers in the order of posting, after seeded delays.
 class SimMailbox final : public Mailbox {

@@ -146,8 +146,8 @@ void Machine::boot() {
 void Machine::ask_to_join() {
   joining_ = std::make_unique<Joining>(seams_.scheduler);
   joining_->newcomer = std::make_unique<Newcomer>(
-      joining_->clock, dial_simulated(seams_.network, owner()), NewcomerOptions{row(), invitation_, "simulated"},
-      [this](Result<std::optional<pb::Joined>> answer) {
+      joining_->clock, dial_simulated(seams_.network, joining_->clock),
+      NewcomerOptions{row(), invitation_, "simulated"}, [this](Result<std::optional<pb::Joined>> answer) {
         if (!answer) return seams_.violate(host_ + " is refused: " + answer.error().message);
         joining_->answer = answer->value();
       });

@@ -14,10 +14,11 @@ tl::unexpected<Error> wrong_batch(const Poll& poll, std::string_view what) {
   return fail(Errc::corrupt, fmt::format("partition {} gives {} at offset {}", poll.partition, what, poll.next.value));
 }
 
-Result<void> take_records(ByteSpan batch, Poll& poll) {
+Result<void> take_records(ByteSpan batch, Poll& poll, const RecordVisitor& visit = {}) {
   std::vector<std::byte> scratch;
   return for_each_record(batch, scratch, 1U << 20, [&](const RecordView& record) {
     if (record.offset < poll.from) return true;
+    if (visit) visit(record);
     const auto headers = parse_record_headers(record);
     RecordNumber number = headers && headers->size() == 1 ? number_in(headers->front().key) : SIZE_MAX;
     if (record.value && number_in(as_text(*record.value)) != number) number = SIZE_MAX;
@@ -41,7 +42,8 @@ std::uint64_t number_in(std::string_view text) {
   return number;
 }
 
-Result<Poll> poll_of(PartitionNumber partition, Offset from, const FetchPartResult& answer) {
+Result<Poll> poll_of(PartitionNumber partition, Offset from, const FetchPartResult& answer,
+                     const RecordVisitor& visit) {
   Poll poll{partition, from, from, answer.last_stable_offset};
   if (poll.stable < answer.log_start_offset || poll.stable > answer.high_watermark)
     return wrong_batch(poll, "a stable offset outside of its log");
@@ -59,7 +61,7 @@ Result<Poll> poll_of(PartitionNumber partition, Offset from, const FetchPartResu
       if (!marker) return wrong_batch(poll, "a damaged marker");
       if (marker->decision == Decision::abort) aborting.erase(marker->producer);
     } else if (!header->transactional() || !aborting.contains(header->producer_id)) {
-      if (!take_records(batch, poll)) return wrong_batch(poll, "damaged records");
+      if (!take_records(batch, poll, visit)) return wrong_batch(poll, "damaged records");
     }
     poll.next = header->next_offset();
   }

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string_view>
 
 #include "broker/api/broker_api.h"
@@ -16,8 +17,11 @@ void add_record(BatchBuilder& batch, std::int64_t time_ms, RecordNumber number, 
 /// The number at the start of the text; UINT64_MAX: there is none.
 std::uint64_t number_in(std::string_view text);
 
+using RecordVisitor = std::function<void(const RecordView&)>;
 /// Reads an answer as Kafka's committed consumer does. Errors: corrupt, also for a filler.
-Result<Poll> poll_of(PartitionNumber partition, Offset from, const FetchPartResult& answer);
+/// `visit` gets each record of the poll.
+Result<Poll> poll_of(PartitionNumber partition, Offset from, const FetchPartResult& answer,
+                     const RecordVisitor& visit = {});
 /// Reads a delivery as the library does. Errors: corrupt, also for a gap, an overlap or a marker.
 Result<Poll> poll_of(PartitionNumber partition, Offset from, const Delivery& delivery);
 
