@@ -1,77 +1,95 @@
 #include "tests/sim/clock/sim_clock.h"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 #include <vector>
 
 #include "protocol/base/check.h"
 
 namespace sluice::sim {
+namespace {
 
-// The objects that an event owns may cancel other events in their destructors, so the maps must still be valid then.
+constexpr std::uint64_t kSlots = 1U << 24;
+
+}  // namespace
+
+// The objects that an event owns may cancel other events in their destructors, so the members must still be valid then.
 SimScheduler::~SimScheduler() {
-  while (!events_.empty()) {
-    Event dropped = std::move(events_.begin()->second);
-    keys_.erase(events_.begin()->first.id);
-    events_.erase(events_.begin());
-  }
+  while (!due_.empty()) cancel(due_.front().id);
+}
+
+bool SimScheduler::is_pending(EventId id) const {
+  return id != 0 && id % kSlots < events_.size() && events_[id % kSlots].id == id;
+}
+
+void SimScheduler::push(const Key& key) {
+  due_.push_back(key);
+  std::push_heap(due_.begin(), due_.end(), std::greater());
+}
+
+void SimScheduler::pop_stale() {
+  for (; !due_.empty() && !is_pending(due_.front().id); due_.pop_back())
+    std::pop_heap(due_.begin(), due_.end(), std::greater());
+}
+
+UniqueFunction<void()> SimScheduler::take(EventId id) {
+  Event& event = events_[id % kSlots];
+  event.id = 0;
+  free_slots_.push_back(id % kSlots);
+  pop_stale();
+  return std::move(event.run);
 }
 
 SimScheduler::EventId SimScheduler::schedule_at(SteadyTime when, OwnerId owner, UniqueFunction<void()> event) {
-  const EventId id = ++last_event_;
-  const Key key{std::max(when, now_), tie_break_ == TieBreak::seeded ? random_.next() : 0, id};
-  events_.emplace(key, Event{owner, std::move(event)});
-  keys_.emplace(id, key);
+  if (free_slots_.empty()) {
+    CHECK(events_.size() < kSlots, "too many events are pending");
+    free_slots_.push_back(events_.size());
+    events_.emplace_back();
+  }
+  const EventId id = ++last_event_ * kSlots + free_slots_.back();
+  free_slots_.pop_back();
+  events_[id % kSlots] = {id, owner, std::move(event)};
+  push({std::max(when, now_), tie_break_ == TieBreak::seeded ? random_.next() : 0, id});
   return id;
 }
 
 void SimScheduler::cancel(EventId id) {
-  const auto key = keys_.find(id);
-  if (key == keys_.end()) return;
-  const auto found = events_.find(key->second);
-  CHECK(found != events_.end());
-  Event dropped = std::move(found->second);  // destroyed last: it may call back into the scheduler
-  events_.erase(found);
-  keys_.erase(key);
+  if (is_pending(id)) take(id);
 }
 
 std::size_t SimScheduler::cancel_owner(OwnerId owner) {
-  std::vector<Event> dropped;
-  for (auto at = events_.begin(); at != events_.end();) {
-    if (at->second.owner != owner) {
-      ++at;
-      continue;
-    }
-    dropped.push_back(std::move(at->second));
-    keys_.erase(at->first.id);
-    at = events_.erase(at);
-  }
+  std::vector<Key> keys;
+  for (const Key& key : due_)
+    if (is_pending(key.id) && events_[key.id % kSlots].owner == owner) keys.push_back(key);
+  std::sort(keys.begin(), keys.end());
+  std::vector<UniqueFunction<void()>> dropped;  // destroyed last: they may call back into the scheduler
+  dropped.reserve(keys.size());
+  for (const Key& key : keys) dropped.push_back(take(key.id));
   return dropped.size();
 }
 
 bool SimScheduler::run_next() {
-  if (events_.empty()) return false;
-  const auto next = events_.begin();
-  now_ = next->first.when;
-  if (const auto paused = paused_.find(next->second.owner); paused != paused_.end() && paused->second > now_) {
-    auto put_off = events_.extract(next);
-    put_off.key().when = paused->second;
-    keys_[put_off.key().id] = put_off.key();
-    events_.insert(std::move(put_off));
+  if (due_.empty()) return false;
+  std::pop_heap(due_.begin(), due_.end(), std::greater());
+  const Key next = due_.back();
+  due_.pop_back();
+  now_ = next.when;
+  if (const auto paused = paused_.find(events_[next.id % kSlots].owner);
+      paused != paused_.end() && paused->second > now_) {
+    push({paused->second, next.tie, next.id});
+    pop_stale();
     return true;
   }
-  Event event = std::move(next->second);
-  keys_.erase(next->first.id);
-  events_.erase(next);
   ++events_run_;
-  event.run();
+  take(next.id)();
   return true;
 }
 
 std::size_t SimScheduler::run_until(SteadyTime when) {
   CHECK(when >= now_, "time does not go back");
   std::size_t ran = 0;
-  while (!events_.empty() && events_.begin()->first.when <= when) {
+  while (!due_.empty() && due_.front().when <= when) {
     run_next();
     ++ran;
   }
@@ -86,8 +104,8 @@ std::size_t SimScheduler::run_until_idle(std::size_t max_events) {
 }
 
 std::optional<SteadyTime> SimScheduler::next_due() const {
-  if (events_.empty()) return std::nullopt;
-  return events_.begin()->first.when;
+  if (due_.empty()) return std::nullopt;
+  return due_.front().when;
 }
 
 }  // namespace sluice::sim

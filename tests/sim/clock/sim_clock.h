@@ -13,7 +13,7 @@
 #include <limits>
 #include <map>
 #include <optional>
-#include <unordered_map>
+#include <vector>
 
 #include "protocol/base/clock.h"
 #include "protocol/base/random.h"
@@ -69,7 +69,7 @@ class SimScheduler {
 
   /// The time of the next event.
   std::optional<SteadyTime> next_due() const;
-  std::size_t pending() const { return events_.size(); }
+  std::size_t pending() const { return events_.size() - free_slots_.size(); }
   std::uint64_t events_run() const { return events_run_; }
 
  private:
@@ -80,12 +80,19 @@ class SimScheduler {
     auto operator<=>(const Key&) const = default;
   };
   struct Event {
-    OwnerId owner;
+    EventId id = 0;  ///< 0: the slot is free
+    OwnerId owner = 0;
     UniqueFunction<void()> run;
   };
 
-  std::map<Key, Event> events_;
-  std::unordered_map<EventId, Key> keys_;
+  bool is_pending(EventId id) const;
+  void push(const Key& key);
+  void pop_stale();
+  UniqueFunction<void()> take(EventId id);
+
+  std::vector<Key> due_;       ///< a heap. It keeps the keys of cancelled events, but never at its top
+  std::vector<Event> events_;  ///< the low bits of an id are its slot here, and the high bits count the events
+  std::vector<std::size_t> free_slots_;
   std::map<OwnerId, SteadyTime> paused_;
   SteadyTime now_{0};
   EventId last_event_ = 0;
