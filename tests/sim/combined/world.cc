@@ -101,7 +101,7 @@ void World::step() {
   if (scene_.now() < storm_until_ && scene_.one_in(70)) scene_.trouble();
   if (scene_.now() < storm_until_ && has_bad_network_) scene_.disturb_network();
   for (const auto& machine : scene_.machines())
-    if (!machine->is_on() && scene_.one_in(60)) machine->boot();
+    if (!machine->is_on() && scene_.now() >= boots_from_ && scene_.one_in(60)) machine->boot();
 }
 
 void World::play_round() {

@@ -66,6 +66,7 @@ class World {
   std::vector<std::unique_ptr<Reader>> readers_;
   std::vector<QueueReader*> queues_;  ///< among the readers
   SteadyTime storm_until_{0};
+  SteadyTime boots_from_{0};  ///< machines stay off until then
   bool has_bad_network_ = false;
 };
 

@@ -99,11 +99,18 @@ void World::restart_as_planned() {
     await_cluster();
     scene_.count("planned restarts", machine->host());
     machine->stop();
-    scene_.run_until(gateway::alerts::kUsualRound, [&] {
+    const Millis away = scene_.one_in(20) ? gateway::alerts::kUsualRound + 2s : 0ms;
+    boots_from_ = scene_.now() + away;
+    SteadyTime quiet_at = scene_.now();
+    scene_.run_until(away + gateway::alerts::kUsualRound, [&] {
       scene_.run_for(400ms);
+      std::string text;
       for (const ClusterProblem& problem : problems())
-        if (!open.contains(alert_of(problem))) return "a planned restart raises an alert: " + problem.text;
-      return scene_.lack_of_cluster();
+        if (!problem.planned && !open.contains(alert_of(problem))) text = problem.text;
+      if (text.empty()) quiet_at = scene_.now();
+      if (scene_.now() >= quiet_at + gateway::alerts::kUsualRound)
+        scene_.violate("a planned restart raises an alert: " + text);
+      return text.empty() ? scene_.lack_of_cluster() : text;
     });
   }
   settle();
