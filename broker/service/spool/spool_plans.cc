@@ -104,14 +104,17 @@ std::size_t SpoolMover::spare_small_runs() const {
   return (spare - std::min(spare, site_.state().runs.size() / 4) + 1) / 2;
 }
 
-/// Whether the spool may grow by blocked jobs, or beyond `retention.bytes`. It stops at its Raft group's share of the free
-/// space, so it fills no disk. Spools with blocked jobs count together, because each may copy a whole backlog.
+/// Whether the spool may grow by blocked jobs, or beyond `retention.bytes`. The spools of a Raft group stop at its share of the
+/// free space, so they fill no disk. Each may have an equal part of another quarter, so a large one stops no other.
 bool SpoolMover::has_spare_disk() const {
-  std::uint64_t bytes = live_bytes();
-  for (const auto& [attached, queue] : site_.replica().queues().all())
-    if (attached != site_.state().attached && queue->runs.blocked_jobs() != 0) bytes += queue->runs.bytes();
   const auto space = site_.context.shard->disk_space();
-  return !space || bytes <= space->free_bytes / sharing_groups();
+  if (!space) return false;
+  const AttachedQueues& queues = site_.replica().queues().all();
+  const std::uint64_t share = space->free_bytes / sharing_groups(), own = live_bytes();
+  std::uint64_t bytes = own;
+  for (const auto& [attached, queue] : queues)
+    if (attached != site_.state().attached) bytes += queue->runs.bytes();
+  return bytes <= share || own <= share / 4 / queues.size();
 }
 
 MovePlan SpoolMover::within_limits(MovePlan plan) {

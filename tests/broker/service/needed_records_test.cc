@@ -163,10 +163,8 @@ TEST_F(NeededRecords, ATrimSavesAFewWaitingAndDeadJobs) {
 }
 
 TEST_F(NeededRecords, ATrimGoesOnIfTheSpoolTakesNoJob) {
-  TopicSettings tiny;
-  tiny.retention_bytes = 0;
-  begin({}, 1, tiny);
-  publish_dead(1);
+  begin();
+  append(batch_of({{std::string(200'000, 'x'), {}, in(1h)}}, {.codec = Codec::zstd}));  // it fits no entry
   trim(1);
   EXPECT_EQ(jobs(), "1 lost");
 }

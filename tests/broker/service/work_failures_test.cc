@@ -285,6 +285,9 @@ TEST_F(WorkFailures, WaitingAndDeadJobsMoveBeforeRetentionByBytesComes) {
 }
 
 TEST_F(WorkFailures, RetentionByBytesWaitsOnlyOneCheckForAFullSpool) {
+  // Each Raft group's share of the free disk is 10 KB.
+  options.groups.resize(10'001);
+  store.set_capacity(100'000'000);
   push_out_resting_jobs(21'000);
   EXPECT_EQ(start_after(70s), 1);
   EXPECT_EQ(start_after(60s), 7);
