@@ -5,6 +5,7 @@ import contextlib
 import json
 import math
 import subprocess
+import sys
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
@@ -156,6 +157,23 @@ def run(options: argparse.Namespace) -> Table:
         figure = Figure("queues", name, unit, peer, bound, at_least=unit == "jobs/s", digits=2 if unit == "s" else 0)
         figures.setdefault(name, figure).add(theirs, ours)
 
+    def blocked() -> None:
+        (free_rate, free_mib), (blocked_rate, blocked_mib) = beside_blocked_jobs(False), beside_blocked_jobs(True)
+        add(f"the same beside {BLOCKED:,} blocked jobs of one key", "jobs/s", "none", 0.8, free_rate, blocked_rate)
+        add("more memory for these", "MiB", "", 128, 0, blocked_mib - free_mib)
+
+    def partitions() -> None:
+        add(f"CPU a job with {MANY_PARTITIONS} partitions", "µs", f"{FEW_PARTITIONS} partitions", 1.3,
+            cpu_us_a_job(FEW_PARTITIONS), cpu_us_a_job(MANY_PARTITIONS))
+
+    if options.tests:
+        rows = {"blocked": blocked, "partitions": partitions}
+        if not set(options.tests) <= set(rows):
+            sys.exit(f"bench: --tests of queues takes {' and '.join(rows)}")
+        for name in options.tests * options.rounds:
+            rows[name]()
+        return Table("queues", "work queues", [], list(figures.values()))
+
     for _ in range(options.rounds):
         rabbit_rate, rabbit_us = (math.nan, math.nan) if options.against else rabbitmq_rate_and_latency()
         with broker_with(jobs=[], idle=[], unordered=[], ordered=["per_key=1"]) as broker:
@@ -176,11 +194,8 @@ def run(options: argparse.Namespace) -> Table:
         add("from publish to an idle worker, median", "µs", "RabbitMQ", 1, rabbit_us, latency_us)
         add(f"per_key=1 with {KEYS:,} keys", "jobs/s", "unordered", 0.7, unordered, ordered)
         if not options.against:  # older releases stall in the first load, and need minutes for the second
-            (free_rate, free_mib), (blocked_rate, blocked_mib) = beside_blocked_jobs(False), beside_blocked_jobs(True)
-            add(f"the same beside {BLOCKED:,} blocked jobs of one key", "jobs/s", "none", 0.8, free_rate, blocked_rate)
-            add("more memory for these", "MiB", "", 128, 0, blocked_mib - free_mib)
-            add(f"CPU a job with {MANY_PARTITIONS} partitions", "µs", f"{FEW_PARTITIONS} partitions", 1.3,
-                cpu_us_a_job(FEW_PARTITIONS), cpu_us_a_job(MANY_PARTITIONS))
+            blocked()
+            partitions()
         none, many = beside_waiting_jobs(False), beside_waiting_jobs(True)
         add(f"{WAITING:,} waiting jobs: more memory", "MiB", "", 32, 0, many.memory_mib - none.memory_mib)
         add("the same after kill -9", "MiB", "", 32, 0, many.restarted_mib - none.restarted_mib)
