@@ -3,12 +3,14 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 
 #include "broker/core/cluster/cluster_view.h"
 #include "broker/core/queues/queue_types.h"
 #include "protocol/base/ids.h"
+#include "protocol/base/unique_function.h"
 
 namespace sluice::broker {
 
@@ -40,6 +42,14 @@ class ApplyObserver {
   virtual bool allows_runs() { return true; }
   /// Whether repairs may write new generations of segments, which older releases can't read.
   virtual bool allows_repairs() const { return true; }
+  /// Says whether the tombstone of a key has to stay. An empty function keeps none.
+  using KeptTombstones = std::function<bool(std::string_view key)>;
+  using TombstonesChecked = UniqueFunction<void(std::optional<KeptTombstones>)>;
+  /// Finds the tombstones below an offset that hide a value in another partition. `done` may run inside the call. It gets
+  /// nullopt if the topic can't be read now.
+  virtual void check_tombstones(const PartitionId&, Offset /*below*/, TombstonesChecked done) {
+    done(KeptTombstones());
+  }
   /// The partition's name in the log.
   virtual std::string text_of(const PartitionId& partition) const { return "partition " + partition.text(); }
 };

@@ -65,6 +65,7 @@ enum class ServiceName : std::uint8_t {
   tables,
   telemetry_shares,
   tokens,
+  tombstones,
   topic_changes,
   topic_waits,
   topics,

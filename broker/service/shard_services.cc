@@ -10,6 +10,7 @@
 #include "broker/service/cluster/stored_formats.h"
 #include "broker/service/jobs/job_operations.h"
 #include "broker/service/queues/queue_service.h"
+#include "broker/service/records/tombstone_checks.h"
 #include "broker/service/topics/telemetry_shares.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/log.h"
@@ -49,6 +50,7 @@ ShardServices::ShardServices(ServiceOptions options, ShardId id, unsigned shard_
       groups_(context_, context_.options.consumer_groups),
       queues_(std::make_unique<QueueService>(context_, topic_jobs_)),
       telemetry_(std::make_unique<TelemetryShares>(context_, tables_, topic_jobs_)),
+      tombstones_(std::make_unique<TombstoneChecks>(context_)),
       balance_(std::make_unique<BalanceService>(context_, tables_)) {
   context_.offer(*this);
   add_jobs_handler(context_);
@@ -211,6 +213,10 @@ bool ShardServices::allows_runs() {
 }
 
 bool ShardServices::allows_repairs() const { return has_formats(context_, kRepairFormats); }
+
+void ShardServices::check_tombstones(const PartitionId& partition, Offset below, TombstonesChecked done) {
+  tombstones_->check(partition, below, std::move(done));
+}
 
 std::string ShardServices::text_of(const PartitionId& partition) const {
   if (is_spool(partition))

@@ -50,6 +50,7 @@ namespace sluice::broker {
 class BalanceService;
 class QueueService;
 class TelemetryShares;
+class TombstoneChecks;
 
 class ShardServices final : public BrokerApi, public ApplyObserver {
  public:
@@ -135,6 +136,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   bool is_being_deleted(const PartitionId& partition) const override;
   bool allows_runs() override;
   bool allows_repairs() const override;
+  void check_tombstones(const PartitionId& partition, Offset below, TombstonesChecked done) override;
   std::string text_of(const PartitionId& partition) const override;
 
   /// For the node itself, which is no caller.
@@ -197,6 +199,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   WorkService work_{context_};
   const std::unique_ptr<QueueService> queues_;
   const std::unique_ptr<TelemetryShares> telemetry_;
+  const std::unique_ptr<TombstoneChecks> tombstones_;
   const std::unique_ptr<BalanceService> balance_;
   Gate gate_{context_, *this};
   AccessApi::Watch rules_watch_;

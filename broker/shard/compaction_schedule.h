@@ -3,6 +3,8 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 
@@ -45,6 +47,14 @@ class CompactionSchedule {
   /// Why the last pass has failed; empty if it has not.
   const std::string& failure() const { return failure_; }
 
+  /// The question which tombstones the next purge has to keep.
+  struct PurgeCheck {
+    Offset below{0};
+    bool is_answered = false;
+    std::optional<std::function<bool(std::string_view key)>> kept = {};  ///< nullopt: nothing may be purged
+  };
+  std::shared_ptr<PurgeCheck>& purge_check() { return purge_check_; }
+
  private:
   /// The part that the next pass would scan.
   struct Dirt {
@@ -60,6 +70,7 @@ class CompactionSchedule {
   SteadyTime next_timed_roll_{0}, next_timed_pass_{0}, next_request_{0}, next_try_{0};
   unsigned failures_ = 0;  ///< in a row
   std::string failure_;
+  std::shared_ptr<PurgeCheck> purge_check_;
 };
 
 }  // namespace sluice::broker

@@ -55,6 +55,30 @@ bool Compactor::may_purge(RaftGroupId group) const {
   return clock_trusted_ && (again == purges_again_at_.end() || context_.clock.steady() >= again->second);
 }
 
+std::optional<CompactionSchedule::Due> Compactor::due_pass(const Key& key, CompactionSchedule& schedule,
+                                                           const CompactionFacts& facts) {
+  auto due = schedule.due(facts);
+  if (!due || due->plan.purge_below == Offset(0)) return due;
+  auto& check = schedule.purge_check();
+  if (!check || (check->is_answered && !check->kept)) {
+    check = std::make_shared<CompactionSchedule::PurgeCheck>();
+    check->below = due->plan.purge_below;
+    context_.observer.check_tombstones(key.second, check->below,
+                                       [check](std::optional<ApplyObserver::KeptTombstones> kept) {
+                                         check->is_answered = true;
+                                         check->kept = std::move(kept);
+                                       });
+  }
+  if (const auto& kept = check->kept) {
+    due->plan.purge_below = std::min(due->plan.purge_below, check->below);
+    due->plan.keeps_tombstone = *kept;
+    return due;
+  }
+  CompactionFacts unchecked = facts;
+  unchecked.may_purge = false;
+  return schedule.due(unchecked);
+}
+
 void Compactor::serves_copy(RaftGroupId group) {
   purges_again_at_[group] = context_.clock.steady() + options_.purge_pause_after_copy;
 }
@@ -91,7 +115,7 @@ void Compactor::look_at(const Key& key, const Target& target) {
   if (clock_trusted_ && schedule.confirm_notes(*target.partition->log, context_.time.now(context_.clock).count()))
     target.replica->log_compacted(*target.partition);
   const CompactionFacts facts = facts_of(target);
-  if (const auto due = schedule.due(facts)) next_round_[key] = due->dirty_ratio;
+  if (const auto due = due_pass(key, schedule, facts)) next_round_[key] = due->dirty_ratio;
   if (schedule.take_roll(facts)) target.replica->roll_log(*target.partition);
 }
 
@@ -142,8 +166,9 @@ void Compactor::begin_pass(const Key& key) {
   const Target target = find(key);
   const auto schedule = schedules_.find(key);
   if (!target.may_be_compacted() || schedule == schedules_.end()) return;
-  const auto due = schedule->second.due(facts_of(target));
+  const auto due = due_pass(key, schedule->second, facts_of(target));
   if (!due) return;
+  if (due->plan.purge_below > Offset(0)) schedule->second.purge_check().reset();
   passing_ = key;
   pass_began_ = context_.clock.steady();
   pass_ = std::make_unique<storage::CompactionPass>(

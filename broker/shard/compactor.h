@@ -50,6 +50,9 @@ class Compactor {
   Target find(const Key& key) const;
   CompactionFacts facts_of(const Target& target) const;
   bool may_purge(RaftGroupId group) const;
+  /// The pass that is due. It purges only those tombstones that the observer has checked.
+  std::optional<CompactionSchedule::Due> due_pass(const Key& key, CompactionSchedule& schedule,
+                                                  const CompactionFacts& facts);
   void look_at_next_partitions(Replica& replica);
   void look_at(const Key& key, const Target& target);
   bool yields_to_journal() const;

@@ -1,1 +1,1 @@
-sluice_library(sluice_search PCH service DEPENDS sluice_service sluice_figures FAST scan.cc)
+sluice_library(sluice_search PCH service DEPENDS sluice_service sluice_figures)

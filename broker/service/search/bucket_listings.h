@@ -9,7 +9,7 @@
 #include <map>
 
 #include "broker/core/console/bucket_listing.h"
-#include "broker/service/search/scan.h"
+#include "broker/service/records/scan.h"
 
 namespace sluice::broker {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "broker/api/console_api.h"
-#include "broker/service/search/scan.h"
+#include "broker/service/records/scan.h"
 
 namespace sluice::broker {
 

@@ -3,7 +3,7 @@
 
 #include "broker/api/console_api.h"
 #include "broker/core/console/record_filter.h"
-#include "broker/service/search/scan.h"
+#include "broker/service/records/scan.h"
 
 namespace sluice::broker {
 

@@ -54,7 +54,7 @@ Result<Progress> CompactionPass::check_heads() {
 }
 
 void CompactionPass::plan_rewrites() {
-  removal_.emplace(Removal{scan_->table(), outcome().end, plan_.purge_below});
+  removal_.emplace(Removal{scan_->table(), outcome().end, plan_.purge_below, plan_.keeps_tombstone});
   const LogState state = context_.log.spilled_state();
   const std::uint64_t most_bytes = std::min(context_.options.merge_bytes, context_.log.options().segment_bytes);
   for (std::size_t i = 0; i < state.segments.size() && state.segments[i].base < outcome().scanned_to; ++i) {

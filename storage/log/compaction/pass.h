@@ -19,6 +19,7 @@ struct PassPlan {
   Offset purge_below{0};                            ///< the end of a note, or 0
   std::optional<std::int64_t> young_after_ms = {};  ///< the pass ends at the first batch with a later time
   std::int64_t merge_within_ms = std::numeric_limits<std::int64_t>::max();
+  std::function<bool(std::string_view key)> keeps_tombstone = {};  ///< exempts keys from the purge
 };
 
 class CompactionPass {

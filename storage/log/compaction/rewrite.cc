@@ -59,10 +59,13 @@ void Rewrite::take_batch() {
 
 Result<void> Rewrite::sift_records() {
   const std::size_t count = std::min(waiting_.size(), kKeysAStep);
+  const auto is_kept = [this](ByteSpan key) {
+    return removal_.keeps_tombstone && removal_.keeps_tombstone(as_text(key));
+  };
   for (KeyedRecord& record : waiting_.first(count))
     if (record.key && record.offset < removal_.end)
-      record.stays =
-          !removal_.table.is_replaced(*record.key, record.offset) && !(record.tombstone && purge(record.offset));
+      record.stays = !removal_.table.is_replaced(*record.key, record.offset) &&
+                     !(record.tombstone && !is_kept(*record.key) && purge(record.offset));
   waiting_ = waiting_.subspan(count);
   if (!waiting_.empty()) return {};
   if (std::ranges::all_of(records_.all(), &KeyedRecord::stays)) {

@@ -25,6 +25,7 @@ struct Removal {
   KeyTable& table;
   Offset end;          ///< everything from here on stays
   Offset purge_below;  ///< a batch that can't be unpacked lowers it, because it may have a deleted key
+  std::function<bool(std::string_view key)> keeps_tombstone = {};  ///< see PassPlan
 };
 
 class Rewrite {

@@ -1,4 +1,4 @@
-#include "broker/service/search/scan.h"
+#include "broker/service/records/scan.h"
 
 #include <algorithm>
 #include <thread>
