@@ -18,6 +18,7 @@ void store_settings(const TopicSettings& settings, pb::TopicSettings& into) {
   into.set_in_memory(settings.storage == TopicStorage::memory);
   into.set_needs_two_replicas(settings.needs_two_replicas);
   into.set_given(settings.given);
+  into.set_grown_to(settings.grown_to);
   into.set_timestamp_before_ms(static_cast<std::uint64_t>(settings.timestamp_before_ms));
   into.set_timestamp_after_ms(static_cast<std::uint64_t>(settings.timestamp_after_ms));
   into.set_segment_ms(static_cast<std::uint64_t>(settings.segment_ms));
@@ -54,6 +55,7 @@ Result<TopicSettings> load_settings(const pb::TopicSettings& from) {
   settings.storage = from.in_memory() ? TopicStorage::memory : TopicStorage::log;
   settings.needs_two_replicas = from.needs_two_replicas();
   settings.given = from.given();
+  settings.grown_to = from.grown_to();
   if (from.has_timestamp_before_ms())
     settings.timestamp_before_ms = static_cast<std::int64_t>(from.timestamp_before_ms());
   if (from.has_timestamp_after_ms()) settings.timestamp_after_ms = static_cast<std::int64_t>(from.timestamp_after_ms());

@@ -67,6 +67,10 @@ bool Appends::submit_command() {
     return true;
   }
   pending_.push_back({*index, group_.log.term(), {}, std::move(queued.done)});
+  if (const auto* const alter = std::get_if<AlterPartitionCommand>(&queued.command)) {
+    pending_.back().grown_topic = alter->partition.topic;
+    pending_.back().grown_to = alter->settings.grown_to;
+  }
   return true;
 }
 

@@ -33,6 +33,8 @@ struct PendingEntry {
   Term term;
   std::vector<PendingAppend> appends;
   UniqueFunction<void(Result<std::uint64_t>)> command_done;
+  TopicId grown_topic = {};  ///< of a command that brings TopicSettings::grown_to
+  std::uint32_t grown_to = 0;
 };
 
 class Appends {

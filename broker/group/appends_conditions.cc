@@ -2,6 +2,7 @@
 // batch succeeds.
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "broker/group/appends.h"
@@ -23,6 +24,16 @@ PendingAppend& append_ending_at(const PartitionId& partition, Offset end, std::d
   return *last;
 }
 
+/// A growth counts from its submission, so that no such batch follows it in the log.
+bool assumes_too_few_partitions(const AppendRequest& request, const Partition& partition,
+                                const std::deque<PendingEntry>& pending) {
+  if (request.most_partitions == 0) return false;
+  return request.topic_has_grown || partition.state.settings().grown_to > request.most_partitions ||
+         std::ranges::any_of(pending, [&](const PendingEntry& entry) {
+           return entry.grown_to > request.most_partitions && entry.grown_topic == request.partition.topic;
+         });
+}
+
 }  // namespace
 
 bool Appends::meets_condition(const Partition& partition, AppendRequest& request, PendingEntry& open) {
@@ -38,7 +49,7 @@ bool Appends::meets_condition(const Partition& partition, AppendRequest& request
     return refuse(
         {Errc::offset_out_of_range, fmt::format("the condition names offset {}, and {} ends at {}", wanted.value,
                                                 context.observer.text_of(request.partition), end.value)});
-  if (request.topic_has_grown) {
+  if (assumes_too_few_partitions(request, partition, pending_)) {
     ++context.counters.conflicts;
     return refuse({Errc::conflict, "the topic has got more partitions, so a new key may belong into another one"});
   }

@@ -34,7 +34,8 @@ struct AppendRequest {
   bool keeps_offset = false;                         ///< it is stored only at the base offset of `header`
   std::optional<Offset> unchanged_since = {};        ///< see ProducePart
   Verification verified = {};                        ///< of a transactional batch
-  bool topic_has_grown = false;                      ///< beyond ProducePart::most_partitions
+  bool topic_has_grown = false;                      ///< beyond `most_partitions`, as far as the node knows
+  std::uint32_t most_partitions = 0;                 ///< see ProducePart
   std::shared_ptr<const Error> refusal_if_new = {};  ///< see ProducePart
 };
 

@@ -66,6 +66,9 @@ struct TopicSettings {
   TopicDefaults inherited = {};                    ///< the cluster's defaults, as far as they have reached this topic
   CleanupPolicy cleanup = CleanupPolicy::deletes;  ///< cleanup.policy
   CompactionSettings compaction = {};              ///< only if compacts()
+  /// The number of partitions after the last growth of a compacted topic, or 0. The old partitions get it before clients
+  /// see the new ones, and then refuse the conditional batches that assume fewer.
+  std::uint32_t grown_to = 0;
 
   bool compacts() const { return cleanup != CleanupPolicy::deletes; }
   /// Whether retention and requests may delete the oldest records.

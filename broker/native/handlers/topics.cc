@@ -33,6 +33,7 @@ void describe(NativeCall& call, const TopicInfo& topic, const std::vector<Partit
   // The topic's row has the number from the time of its creation.
   const auto replicas = std::clamp<std::size_t>(call.cluster().member_count(), 1, kMostVoters);
   reply.set_replication_factor(static_cast<std::uint32_t>(replicas));
+  reply.set_keys_moved(topic.settings.grown_to != 0);
   for (const TopicSettingText& setting : describe_topic_settings(topic.settings)) {
     auto& to = *reply.add_settings();
     to.set_name(setting.name);

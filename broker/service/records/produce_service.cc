@@ -44,6 +44,7 @@ Result<ProduceService::Item> ProduceService::prepare(const ProduceRequest& reque
   const bool when_durable = request.acks == Acks::leader && !header->transactional();
   Item item{nth, route->group, {route->id, *header, part.batch, when_durable, {}}};
   item.append.unchanged_since = part.unchanged_since;
+  item.append.most_partitions = part.most_partitions;
   item.append.topic_has_grown = part.most_partitions != 0 && route->topic->partitions.size() > part.most_partitions;
   item.append.refusal_if_new = part.refusal_if_new;
   item.append.keeps_offset = request.restores;

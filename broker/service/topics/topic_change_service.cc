@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "broker/core/cluster/levels.h"
 #include "broker/core/cluster/partition_limit.h"
 #include "broker/core/topics/user_topics.h"
 #include "broker/service/topics/ask_controller.h"
@@ -120,6 +121,9 @@ Result<TopicInfo> TopicChangeService::plan_growth(const GrowTopicRequest& reques
   auto placed = jobs_.place(static_cast<std::size_t>(more), false, topic->partitions);
   if (!placed) return fail(placed.error());
   topic->growing = std::move(*placed);
+  const std::uint32_t level = context_.view.level();
+  if (topic->settings.compacts() && (level == 0 || level >= kLevelOfGrowthFences))
+    topic->settings.grown_to = static_cast<std::uint32_t>(request.count);
   topic->altering = topic->settings != context_.view.find(request.name)->settings;
   return topic;
 }
@@ -133,6 +137,7 @@ Result<TopicInfo> TopicChangeService::plan_settings(const AlterTopicRequest& req
   if (!topic->settings.needs_two_replicas)
     if (auto enough = check_replicas_for(context_, *settings); !enough) return fail(enough.error());
   if (auto known = check_level_for(context_, *settings); !known) return fail(known.error());
+  settings->grown_to = topic->settings.grown_to;
   const TopicSettings before = std::exchange(topic->settings, *settings);
   if (auto share = context_.service<TelemetryShares>().fit(*topic, topic->partitions.size(), request.validate_only);
       !share)

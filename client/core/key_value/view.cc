@@ -81,6 +81,7 @@ void KeyValue::Impl::topic_grew() {
 
 void KeyValue::Impl::topic_deleted() {
   const auto self = shared_from_this();
+  caught_up_partitions = 0;
   core->cluster.log(LogLevel::warn, fmt::format("the topic '{}' was deleted, so its view has lost all keys", topic));
   ViewEntries::Changes changes;
   {

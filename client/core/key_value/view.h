@@ -72,7 +72,7 @@ struct sluice_key_value::KeyValue::Impl final : sluice::TopicFollower::Owner, st
   const std::shared_ptr<sluice::TopicFollower> follower;
   const std::shared_ptr<sluice::Producer::Impl> producer;
   bool is_open = false;                   ///< the program has got it
-  std::int32_t caught_up_partitions = 0;  ///< the topic had so many when a call last caught up
+  std::int32_t caught_up_partitions = 0;  ///< the topic had so many when the creator of a key last caught up
   sluice::ViewEntries entries;            ///< mutex
   std::optional<sluice::Error> ended;     ///< mutex
 

@@ -44,7 +44,7 @@ void ViewCall::step() {
     if (follower().position(wait_.partition) < wait_.position) return view_->resume_at(wait_);
   }
   for (const auto& [partition, start] : std::exchange(starts_, {})) view_->apply(partition, {.start = start});
-  if (partitions_ != 0) view_->caught_up_partitions = std::exchange(partitions_, 0);
+  if (partitions_ != 0 && may_create()) view_->caught_up_partitions = std::exchange(partitions_, 0);
   stored_at_ || writes_.empty() ? finish(stored_at_.value_or(0)) : write();
 }
 
@@ -124,6 +124,7 @@ void ViewCall::described(const pb::TopicDescription& told) {
   if (!follower().follow(id_, static_cast<std::size_t>(told.partitions_size()))) return catch_up_later();
   if (!writes_.empty() && told.partitions_size() < follower().partitions()) return catch_up_later();  // the node lags
   partitions_ = told.partitions_size();
+  keys_moved_ = told.keys_moved();
   // The description may come from a replica that lags, and its ends include open transactions.
   if (has_policy(told, "delete")) return ask_offsets(Position::start(), &ViewCall::take_starts);
   ask_offsets(Position::end(), &ViewCall::take_ends);
@@ -131,6 +132,8 @@ void ViewCall::described(const pb::TopicDescription& told) {
 
 void ViewCall::ask_offsets(Position at, void (ViewCall::*take)(const pb::OffsetsReply&)) {
   auto question = std::make_shared<pb::Offsets>();
+  // Somebody may have created the key behind an open transaction, before the topic grew.
+  question->set_uncommitted(may_create() && keys_moved_ && view_->caught_up_partitions != partitions_);
   for (std::int32_t partition = 0; partition < partitions_; ++partition) {
     auto& part = *question->add_parts();
     part.set_topic_id(native::topic_id_bytes(id_));

@@ -55,6 +55,8 @@ class ViewCall : public std::enable_shared_from_this<ViewCall> {
 
   // view_call_writing.cc
   void write();
+  /// Whether a write expects its key to be missing.
+  bool may_create() const;
   std::int32_t partition_of(std::string_view key) const;
   std::int64_t revision_of(std::string_view key) const;
   void refuse(const KeyValueWrite& write, std::int64_t position);
@@ -79,6 +81,7 @@ class ViewCall : public std::enable_shared_from_this<ViewCall> {
   std::map<std::int32_t, std::int64_t> targets_;  ///< positions by partition
   std::map<std::int32_t, std::int64_t> starts_;   ///< of the logs; they apply when the view has reached the targets
   std::int32_t partitions_ = 0;                   ///< of the last description, until the view has reached the targets
+  bool keys_moved_ = false;                       ///< by that description
   bool caught_up_ = false, under_way_ = false;
   std::optional<std::int64_t> stored_at_;
 };

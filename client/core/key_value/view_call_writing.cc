@@ -24,13 +24,18 @@ std::int64_t ViewCall::revision_of(std::string_view key) const {
   return copy != nullptr ? copy->revision : KeyValue::kAbsent;
 }
 
+bool ViewCall::may_create() const {
+  return std::ranges::any_of(writes_, [](const KeyValueWrite& write) { return write.revision == KeyValue::kAbsent; });
+}
+
 void ViewCall::write() {
   id_ = *follower().id();
   const std::int32_t partition = partition_of(writes_.front().key);
   const std::int64_t position = follower().position(partition);
   // Only a conditional batch has several messages of one call.
   const bool is_conditional = writes_.size() > 1 || writes_.front().revision;
-  if (is_conditional && view_->caught_up_partitions != follower().partitions()) return catch_up();
+  if (may_create() && follower().partitions() > 1 && view_->caught_up_partitions != follower().partitions())
+    return catch_up();
   if (is_conditional && position < 0) return await(partition, 0);
   for (const KeyValueWrite& write : writes_) {
     if (partition_of(write.key) != partition)
