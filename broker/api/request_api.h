@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -32,6 +33,8 @@ struct RequestCall {
   std::string versions = {};  ///< the range of the servers' versions
   std::string key = {};       ///< requests with one key go to one part of the service's split
   std::string caller = {};    ///< the principal, which the broker sets; empty: anonymous
+  /// Whether the reply should wait, because the caller is still reading earlier output.
+  UniqueFunction<bool()> is_congested = {};
 
   /// The memory that the call holds while it waits. Headers take several times their size on the wire.
   std::size_t bytes() const {
@@ -51,6 +54,8 @@ struct RequestReply {
   std::optional<ServiceError> error;
   std::vector<RequestHeader> headers;
   SharedBytes body;
+  /// Counts a large reply as memory of its responder's shard. Responder::reply() keeps it until the reply is passed on.
+  std::shared_ptr<const void> charge = {};
 };
 
 struct Invocation {
@@ -77,7 +82,8 @@ inline constexpr std::size_t kMostListedServers = 1'000;
 /// Gets the requests of a Responder. It may end the Responder from within a call.
 class ResponderSink {
  public:
-  enum class Takes : std::uint8_t { yes, not_now, too_large };
+  /// `soon`: the client is still reading earlier output. `not_now`: it has stopped reading.
+  enum class Takes : std::uint8_t { yes, soon, not_now, too_large };
   /// Whether it can take a request of `bytes` now.
   virtual Takes takes(std::size_t bytes) = 0;
   virtual void invoke(Invocation invocation) = 0;

@@ -174,6 +174,8 @@ class Connection : public ConnectionMemory::Account, public std::enable_shared_f
 
   /// Asks the system how the client takes its output.
   ConnectionMemory::Standing standing();
+  /// Whether the client takes too long for the write under way.
+  bool is_slow_to_read() const { return writing_ && clock_.steady() - write_since_ > limits_.stalled_under_pressure; }
   Clock& clock() const { return clock_; }
   ConnectionMemory& memory() const { return *memory_; }
   /// Whether a large answer may be started. If not, the connection is told when it may try again.

@@ -73,6 +73,8 @@ class NativeSink {
   virtual void offload(CallerPtr caller, native::Frame frame, ConnectionMemory::Charge charge);
   /// Whether the client takes its output, and there is memory for one more answer of any size.
   virtual bool takes_answer() { return true; }
+  /// Whether it takes no answer now, but is likely to do so soon.
+  virtual bool is_congested() { return false; }
 };
 
 /// The longest header of a question that is parsed here before anybody knows whether the question is long.

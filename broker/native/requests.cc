@@ -67,9 +67,10 @@ void answer(NativeCall& call, Result<RequestReply> result) {
   const auto connection = call.connection();
   if (!connection) return;
   if (!result) return call.fail(result.error());
-  if (!connection->takes_answer()) {
-    return call.fail(Errc::busy, "the reply is dropped: what you and others have not taken fills the node's memory");
-  }
+  const bool is_tiny = !result->error && result->headers.empty() && result->body.size() <= kOverhead;  // as an error is
+  if (!is_tiny && !connection->takes_answer())
+    return call.fail(Errc::busy,
+                     "the service has replied, but the node dropped the reply because its clients read too slowly");
   native::pb::Response& response = call.context().response;
   response.Clear();
   if (result->error) {
@@ -138,6 +139,9 @@ Result<void> NativeServices::reply(const native::Frame& frame) {
   if (parsed) {
     reply.headers = take_headers(*message.mutable_headers());
     reply.body = frame.share(frame.payload);
+    if (frame.bytes.size() > ConnectionMemory::kSmallBuffer)
+      reply.charge =
+          std::make_shared<ConnectionMemory::Charge>(session_.context().memory->charge(session_, frame.bytes.size()));
   }
   Result<void> taken = fail(Errc::not_found, "REPLY: this connection serves nothing");
   if (responder_) taken = responder_->reply(message.token(), std::move(reply));
@@ -147,7 +151,7 @@ Result<void> NativeServices::reply(const native::Frame& frame) {
 
 ResponderSink::Takes NativeServices::takes(std::size_t bytes) {
   if (bytes + kOverhead > session_.max_frame_bytes()) return Takes::too_large;
-  return session_.takes_answer() ? Takes::yes : Takes::not_now;
+  return session_.takes_answer() ? Takes::yes : session_.is_congested() ? Takes::soon : Takes::not_now;
 }
 
 void NativeServices::invoke(Invocation invocation) {
@@ -189,6 +193,10 @@ void handle_request(NativeCallPtr call) {
   // The reply may need the memory that the request holds. The call lives as long as the request is under way.
   if (call->frame().bytes.size() > ConnectionMemory::kSmallBuffer)
     request->delivered = [held = call.get()] { held->let_go_of_frame(); };
+  request->is_congested = [held = call.get()] {
+    const auto connection = held->connection();
+    return connection && connection->is_congested();
+  };
   broker.request(caller, std::move(*request),
                  [call = std::move(call)](Result<RequestReply> result) { answer(*call, std::move(result)); });
 }

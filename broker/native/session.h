@@ -95,6 +95,7 @@ class NativeSession final : public Connection, public NativeSink {
   }
   /// Whether one more request or reply of other clients may be added: the client takes its output, and there is memory.
   bool takes_answer() override;
+  bool is_congested() override { return !is_closed() && !takes_answer() && !is_slow_to_read(); }
   NativeContext& context() { return *context_; }
   /// The largest frame that the client takes.
   std::size_t max_frame_bytes() const override { return peer_max_frame_bytes_; }

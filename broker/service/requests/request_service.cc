@@ -12,8 +12,12 @@ namespace {
 
 using What = RequestOutcome::What;
 
+constexpr std::size_t kMostPostponed = 1'024;
+constexpr Millis kRetryPostponedAfter{2}, kLongestPostponement{5'000};
+
 Error error_for(What what, const std::string& subject) {
   switch (what) {
+    case What::congested:
     case What::busy:
       return {
           Errc::responders_busy,
@@ -31,7 +35,7 @@ Error error_for(What what, const std::string& subject) {
 }
 
 RequestEnd end_of_refusal(What what) {
-  return what == What::busy        ? RequestEnd::busy
+  return what >= What::busy        ? RequestEnd::busy
          : what == What::too_large ? RequestEnd::too_large
                                    : RequestEnd::no_responders;
 }
@@ -57,7 +61,7 @@ RequestService::RequestService(ServiceContext& context)
 
 void RequestService::request(RequestCall call, UniqueFunction<void(Result<RequestReply>)> done) {
   if (context_.draining) return done(fail(Errc::shutting_down, "the node shuts down"));
-  const std::size_t bytes = call.bytes();
+  const std::size_t bytes = call.delivered ? 0 : call.bytes();
   const ServiceOptions& options = context_.options;
   const auto refuse = [&](std::string why) {
     count_refusal(call.subject, RequestEnd::busy);
@@ -65,12 +69,13 @@ void RequestService::request(RequestCall call, UniqueFunction<void(Result<Reques
   };
   if (pending_.size() >= options.max_requests_under_way)
     return refuse(fmt::format("{} requests wait for replies on this shard", pending_.size()));
-  if (bytes_ > 0 && bytes_ + bytes > options.max_request_bytes_under_way)
+  if (bytes > 0 && bytes_ > 0 && bytes_ + bytes > options.max_request_bytes_under_way)
     return refuse(fmt::format("requests that wait for replies hold {} bytes on this shard", bytes_));
   const std::uint64_t id = next_id_++;
   Pending pending;
   pending.done = std::move(done);
   pending.delivered = std::move(call.delivered);
+  pending.is_congested = std::move(call.is_congested);
   pending.deadline = context_.clock.steady() + call.timeout;
   pending.bytes = bytes;
   if (!routes_.empty()) choose_first_part(pending, call);
@@ -89,8 +94,13 @@ void RequestService::try_next(std::uint64_t id, RequestCall call) {
     if (!shard) {
       if (choose_next_part(pending)) continue;
       const What why = pending.refused.value_or(What::no_responders);
-      count_refusal(call.subject, end_of_refusal(why));
-      return finish(id, fail(error_for(why, call.subject)));
+      RequestOutcome refusal;
+      refusal.id = id;
+      refusal.what = why;
+      refusal.call = std::move(call);
+      if (why == What::congested && postpone(pending, refusal)) return;
+      count_refusal(refusal.call.subject, end_of_refusal(why));
+      return finish(id, fail(error_for(why, refusal.call.subject)));
     }
     pending.tried.set(shard->value);
     RoutedCall routed{context_.id, id, pending.deadline, std::move(call), static_cast<bool>(pending.delivered),
@@ -178,14 +188,11 @@ std::optional<ShardId> RequestService::choose(const Pending& pending, const std:
 void RequestService::delivered(std::uint64_t id) {
   const auto found = pending_.find(id);
   if (found == pending_.end() || !found->second.delivered) return;
-  Pending& pending = found.value();
-  bytes_ -= std::exchange(pending.bytes, 0);
-  std::exchange(pending.delivered, nullptr)();
+  std::exchange(found.value().delivered, nullptr)();
 }
 
 void RequestService::note_refusal(Pending& pending, What what) {
-  // 'busy' says most, and 'no responders' least.
-  if (what == What::busy || (pending.refused != What::busy && pending.refused < what)) pending.refused = what;
+  if (pending.refused < what) pending.refused = what;
 }
 
 void RequestService::take_outcome(RequestOutcome outcome) {
@@ -194,16 +201,54 @@ void RequestService::take_outcome(RequestOutcome outcome) {
       if (remote.shard == outcome.from) remote.room = outcome.room;
   }
   const auto found = pending_.find(outcome.id);
-  if (found == pending_.end()) return;  // the request's time is over
+  if (found == pending_.end()) return release_charge(outcome);  // the request's time is over
   switch (outcome.what) {
-    case What::replied: return finish(outcome.id, std::move(outcome.reply));
+    case What::replied: found.value().waits_since.reset(); return pass_reply(found.value(), outcome);
     case What::gone: return finish(outcome.id, fail(error_for(outcome.what, {})));
     case What::no_responders:
     case What::unfit:
     case What::busy:
+    case What::congested:
     case What::too_large: note_refusal(found.value(), outcome.what); break;
   }
   try_next(outcome.id, std::move(outcome.call));
+}
+
+void RequestService::pass_reply(Pending& pending, RequestOutcome& outcome) {
+  if (pending.is_congested && pending.is_congested() && postpone(pending, outcome)) return;
+  release_charge(outcome);
+  finish(outcome.id, std::move(outcome.reply));
+}
+
+bool RequestService::postpone(Pending& pending, RequestOutcome& outcome) {
+  const SteadyTime now = context_.clock.steady(), since = pending.waits_since.value_or(now);
+  if (postponed_.size() >= kMostPostponed || now - since >= kLongestPostponement) return false;
+  pending.waits_since = since;
+  postponed_.push_back(std::move(outcome));
+  if (retry_timer_ == 0) retry_timer_ = context_.clock.call_after(kRetryPostponedAfter, [this] { retry_postponed(); });
+  return true;
+}
+
+void RequestService::retry_postponed() {
+  retry_timer_ = 0;
+  for (RequestOutcome& outcome : std::exchange(postponed_, {})) {
+    const auto found = pending_.find(outcome.id);
+    if (found == pending_.end()) {
+      release_charge(outcome);
+    } else if (outcome.what == What::replied) {
+      pass_reply(found.value(), outcome);
+    } else {
+      found.value().tried.reset();
+      found.value().refused.reset();
+      try_next(outcome.id, std::move(outcome.call));
+    }
+  }
+}
+
+void RequestService::release_charge(const RequestOutcome& outcome) {
+  if (outcome.charge == 0) return;
+  context_.post_to<RequestService>(outcome.from,
+                                   [number = outcome.charge](RequestService& there) { there.charges_.erase(number); });
 }
 
 void RequestService::count_refusal(const std::string& subject, RequestEnd how) {
@@ -233,6 +278,10 @@ void RequestService::take_call(RoutedCall call) {
 void RequestService::tell_outcome(ShardId origin, RequestOutcome outcome) {
   outcome.from = context_.id;
   if (origin == context_.id) return take_outcome(std::move(outcome));
+  if (outcome.reply.charge) {
+    outcome.charge = next_id_++;
+    charges_[outcome.charge] = std::move(outcome.reply.charge);
+  }
   context_.post_to<RequestService>(origin, [outcome = std::move(outcome)](RequestService& there) mutable {
     there.take_outcome(std::move(outcome));
   });

@@ -8,8 +8,10 @@
 // shard: a request reaches its responder, and a reply the caller, in the call that brought it.
 // If the service has a split, the request chooses a part first. If no shard has a server of that part, it chooses among
 // the other parts, and at last among all servers.
+// A request or a reply waits here for a few seconds if its receiver is still reading earlier output.
 // Invariants: each request has exactly one outcome, at its deadline at the latest. Requests and their bytes are
-// bounded. The bytes of a large request count until a responder has it. Owner: ShardServices. Thread: the shard's.
+// bounded. Large requests and replies count as memory of their senders until they are passed on.
+// Owner: ShardServices. Thread: the shard's.
 #pragma once
 
 #include <tsl/robin_map.h>
@@ -29,6 +31,7 @@ class RequestService {
   static constexpr ServiceName kName = ServiceName::requests;
 
   explicit RequestService(ServiceContext& context);
+  ~RequestService() { context_.clock.cancel(retry_timer_); }
 
   /// See BrokerApi::request().
   void request(RequestCall call, UniqueFunction<void(Result<RequestReply>)> done);
@@ -55,6 +58,8 @@ class RequestService {
   struct Pending {
     UniqueFunction<void(Result<RequestReply>)> done;
     UniqueFunction<void()> delivered;
+    UniqueFunction<bool()> is_congested;
+    std::optional<SteadyTime> waits_since;  ///< for a congested receiver
     SteadyTime deadline{0};
     std::size_t bytes = 0;
     std::bitset<kMostShards> tried;
@@ -75,6 +80,11 @@ class RequestService {
   bool choose_next_part(Pending& pending);
   /// The shard to try next; nullopt: all were tried.
   std::optional<ShardId> choose(const Pending& pending, const std::string& subject);
+  void pass_reply(Pending& pending, RequestOutcome& outcome);
+  /// Takes the outcome, unless the request may not wait any longer.
+  bool postpone(Pending& pending, RequestOutcome& outcome);
+  void retry_postponed();
+  void release_charge(const RequestOutcome& outcome);
   static void note_refusal(Pending& pending, RequestOutcome::What what);
   void count_refusal(const std::string& subject, RequestEnd how);
   void finish(std::uint64_t id, Result<RequestReply> result);
@@ -84,7 +94,10 @@ class RequestService {
   ServiceContext& context_;
   tsl::robin_map<std::uint64_t, Pending> pending_;
   std::uint64_t next_id_ = 1;
-  std::size_t bytes_ = 0;
+  std::size_t bytes_ = 0;  ///< of small requests, which keep their frames until they end
+  std::vector<RequestOutcome> postponed_;
+  Clock::TimerId retry_timer_ = 0;
+  std::map<std::uint64_t, std::shared_ptr<const void>> charges_;  ///< of replies that went to other shards
   tsl::robin_map<std::string, std::vector<Remote>> elsewhere_;
   tsl::robin_map<std::string, SplitPtr> routes_;  ///< by service
   DeadlineQueue<std::uint64_t> deadlines_;

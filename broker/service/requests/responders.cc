@@ -250,7 +250,7 @@ Responders::ServingPtr Responders::choose(Subject& subject, const RoutedCall& ro
   const std::size_t bytes = routed.call.bytes();
   ServingPtr best;
   std::size_t compared = 0;
-  bool any_busy = false, any_small = false;
+  bool any_busy = false, any_small = false, any_congested = false;
   const std::size_t count = subject.servings.size();
   CHECK(count != 0, "a subject ends with its last serving");
   for (std::size_t nth = 0; nth < count && compared < kCompared; ++nth) {
@@ -266,6 +266,7 @@ Responders::ServingPtr Responders::choose(Subject& subject, const RoutedCall& ro
       continue;
     }
     switch (serving->responder->sink().takes(bytes)) {
+      case ResponderSink::Takes::soon: any_congested = true; continue;
       case ResponderSink::Takes::not_now: any_busy = true; continue;
       case ResponderSink::Takes::too_large: any_small = true; continue;
       case ResponderSink::Takes::yes: break;
@@ -276,6 +277,7 @@ Responders::ServingPtr Responders::choose(Subject& subject, const RoutedCall& ro
   subject.next = (subject.next + 1) % count;
   if (any_small) why = RequestOutcome::What::too_large;
   if (any_busy) why = RequestOutcome::What::busy;
+  if (any_congested) why = RequestOutcome::What::congested;
   return best;
 }
 

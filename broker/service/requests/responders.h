@@ -45,13 +45,15 @@ struct RoutedCall {
 
 /// The outcome of a routed call.
 struct RequestOutcome {
-  enum class What : std::uint8_t { replied, gone, no_responders, unfit, busy, too_large };
+  /// If shards refuse a call for different reasons, the last of these counts.
+  enum class What : std::uint8_t { replied, gone, no_responders, unfit, too_large, busy, congested };
   std::uint64_t id = 0;
   What what = What::replied;
   RequestReply reply;
   RequestCall call;  ///< returned if it was not accepted
   ShardId from;
-  std::int64_t room = 0;  ///< the subject's room on that shard at this moment
+  std::int64_t room = 0;     ///< the subject's room on that shard at this moment
+  std::uint64_t charge = 0;  ///< the number under which that shard keeps RequestReply::charge
 };
 
 class Responders {

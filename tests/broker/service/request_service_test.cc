@@ -109,6 +109,37 @@ TEST_F(RequestServiceTest, NobodyAndAllBusyAreToldAtOnceAndApart) {
   EXPECT_EQ(told_[ask("a")], "no_responders");
 }
 
+TEST_F(RequestServiceTest, ARequestWaitsForAServerThatIsStillReading) {
+  const auto one = server("a", 5);
+  one->will = ResponderSink::Takes::soon;
+  const auto early = ask("a", Millis(60'000));
+  scheduler_.run_for(Millis(4'000));
+  const auto late = ask("a", Millis(60'000)), hasty = ask("a");
+  scheduler_.run_for(Millis(2'000));
+  one->will = ResponderSink::Takes::yes;
+  scheduler_.run_for(Millis(10));
+  ASSERT_EQ(one->got.size(), 1U);
+  one->reply("pong");
+  EXPECT_EQ(told_[early] + " " + told_[hasty] + " " + told_[late], "responders_busy timed_out pong");
+}
+
+TEST_F(RequestServiceTest, AReplyKeepsItsChargeWhileItWaitsForTheCaller) {
+  const auto one = server("a", 1);
+  bool is_congested = true, has_reply = false;
+  RequestCall call{"a", Millis(1'000), {}, {}};
+  call.is_congested = [&] { return is_congested; };
+  service_.request(std::move(call), [&](const Result<RequestReply>& result) { has_reply = result.has_value(); });
+  RequestReply reply;
+  reply.charge = std::make_shared<int>(0);
+  const std::weak_ptr<const void> charge = reply.charge;
+  ASSERT_TRUE(one->responder->reply(one->got.front().token, std::move(reply)));
+  scheduler_.run_for(Millis(500));
+  EXPECT_FALSE(has_reply || charge.expired());
+  is_congested = false;
+  scheduler_.run_for(Millis(10));
+  EXPECT_TRUE(has_reply && charge.expired());
+}
+
 TEST_F(RequestServiceTest, TheLeastLoadedGetsIt) {
   const auto small = server("a", 1), large = server("a", 3);
   ask("a");
