@@ -50,7 +50,11 @@ bool StagedRecords::shrink_to(std::size_t max_bytes) {
     keep_last_of_each_key(update);
     bytes_ += bytes_of_update(update);
   }
-  // Values have priority over the tombstones that a whole update has only for other partitions.
+  thinned_bytes_ = bytes_;
+  return bytes_ <= max_bytes;
+}
+
+bool StagedRecords::drop_tombstones(std::size_t max_bytes) {
   for (auto& [partition, update] : updates_) {
     if (bytes_ <= max_bytes || !update.whole) continue;
     bytes_ -= bytes_of_update(update);

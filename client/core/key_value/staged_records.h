@@ -43,6 +43,8 @@ class StagedRecords {
   PartitionUpdate take(std::int32_t partition);
   /// Drops replaced records from time to time. Returns false if more than `max_bytes` remained.
   bool shrink_to(std::size_t max_bytes);
+  /// Makes room for values: a whole update needs its tombstones only for other partitions. Returns as shrink_to() does.
+  bool drop_tombstones(std::size_t max_bytes);
   bool are_all_whole() const;
 
  private:

@@ -4,6 +4,7 @@
 
 #include "client/core/positions.h"
 #include "client/core/subscriber/delivery_check.h"
+#include "protocol/base/partitioner.h"
 #include "protocol/base/record_batch.h"
 #include "protocol/base/size_text.h"
 #include "protocol/native/values.h"
@@ -49,7 +50,7 @@ void TopicFollower::stop() {
 }
 
 std::int64_t TopicFollower::position(std::int32_t partition) const {
-  return partition < partitions() ? cursors_[static_cast<std::size_t>(partition)].shown : -1;
+  return partition < partitions() && !is_in_doubt() ? cursors_[static_cast<std::size_t>(partition)].shown : -1;
 }
 
 void TopicFollower::cluster_changed() {
@@ -72,6 +73,7 @@ void TopicFollower::adopt(const TopicId& id, std::size_t partitions) {
   id_ = id;
   if (cursors_.size() >= partitions) return;
   drop_sessions();
+  has_misplaced_key_ = !cursors_.empty();
   for (; cursors_.size() < partitions; cursors_.emplace_back()) staged_.restart(this->partitions());
   owner_.topic_grew();
 }
@@ -79,6 +81,8 @@ void TopicFollower::adopt(const TopicId& id, std::size_t partitions) {
 void TopicFollower::forget_topic() {
   missing_ = false;
   cursors_.clear();
+  lacks_tombstones_ = false;
+  first_load_ends_.clear();
   staged_ = {};
   if (std::exchange(id_, std::nullopt)) owner_.topic_deleted();
 }
@@ -147,6 +151,7 @@ void TopicFollower::subscribed(const pb::Subscribed& told) {
     if (!sessions_.connected()) return;
     partition_by_handle_[one.handle()] = one.partition();
     cursor_of(one.partition()).next = one.offset();
+    cursor_of(one.partition()).subscribed_end = one.high_watermark();
     show_if_true(one.partition(), one.high_watermark());
   }
 }
@@ -182,7 +187,7 @@ void TopicFollower::delivered(const base::Result<std::vector<native::DeliveredPa
   for (const native::DeliveredPart& part : *parts)
     if (const auto found = partition_by_handle_.find(part.handle); found != partition_by_handle_.end())
       take(found->second, part);
-  if (!staged_.shrink_to(options_.max_bytes)) {
+  if (!make_room()) {
     if (staged_.are_all_whole()) return owner_.end(view_too_large(topic_, options_.max_bytes));
     // A whole update needs no tombstones, so it may still fit.
     for (std::int32_t partition = 0; partition < partitions(); ++partition) reload(partition);
@@ -192,6 +197,18 @@ void TopicFollower::delivered(const base::Result<std::vector<native::DeliveredPa
   credit.set_records(std::exchange(owed_records_, 0));
   credit.set_bytes(std::exchange(owed_bytes_, 0));
   sessions_.send(credit);
+}
+
+bool TopicFollower::make_room() {
+  if (staged_.shrink_to(options_.max_bytes)) return true;
+  lacks_tombstones_ = true;
+  return first_load_ends_.empty() && staged_.drop_tombstones(options_.max_bytes);
+}
+
+bool TopicFollower::may_hide_others(std::int32_t partition, std::string_view key, const RecordView& tombstone) const {
+  if (partitions() == 1 || removes_stale_copy(tombstone)) return false;
+  const auto end = first_load_ends_.find(partition);
+  return end == first_load_ends_.end() || tombstone.offset.value >= end->second || owner_.has_copy(key);
 }
 
 void TopicFollower::take(std::int32_t partition, const native::DeliveredPart& part) {
@@ -222,9 +239,11 @@ base::Result<void> TopicFollower::stage(std::int32_t partition, ByteSpan batches
     if (record.offset.value < cursor.next || !record.key || !as_text(*record.key).starts_with(options_.prefix))
       return true;
     auto value = record.value ? std::optional<std::string>(as_text(*record.value)) : std::nullopt;
-    const bool hides_others = !value && partitions() > 1 && !removes_stale_copy(record);
-    staged_.add(partition, {std::string(as_text(*record.key)), std::move(value), record.offset.value,
-                            record.timestamp_ms, hides_others});
+    const std::string_view key = as_text(*record.key);
+    if (partitions() > 1 && !has_misplaced_key_) has_misplaced_key_ = partition_of_key(key, partitions()) != partition;
+    const bool hides_others = !value && may_hide_others(partition, key, record);
+    staged_.add(partition,
+                {std::string(key), std::move(value), record.offset.value, record.timestamp_ms, hides_others});
     return true;
   };
   std::vector<std::byte> unpacked;
@@ -244,11 +263,27 @@ void TopicFollower::show_if_true(std::int32_t partition, std::int64_t stable_off
   if (cursor.next < cursor.end) return;
   cursor.shown = cursor.next;
   behind_.erase(partition);
-  is_current_ = behind_.empty();
+  is_current_ = behind_.empty() && !is_in_doubt();
   if (behind_.empty()) pause_ = Nanos(0);
   PartitionUpdate update = staged_.take(partition);
   update.start = cursor.start;
   owner_.show(partition, std::move(update));
+  if (lacks_tombstones_ && sessions_.connected() && behind_.empty()) end_load();
+}
+
+void TopicFollower::end_load() {
+  if (is_in_doubt() && first_load_ends_.empty()) {
+    for (std::int32_t partition = 0; partition < partitions(); ++partition) {
+      first_load_ends_[partition] = cursor_of(partition).subscribed_end;
+      reload(partition);
+    }
+    return;
+  }
+  first_load_ends_.clear();
+  lacks_tombstones_ = false;
+  is_current_ = true;
+  // Calls may wait for the positions, which were withheld.
+  for (std::int32_t partition = 0; running_ && partition < partitions(); ++partition) owner_.show(partition, {});
 }
 
 }  // namespace sluice

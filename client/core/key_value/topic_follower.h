@@ -6,6 +6,8 @@
 // Invariants:
 // - A partition is read from its start again if the reader may have missed a removal: tombstones were purged, the log's
 //   start has passed the reader, or the broker was recovered without records.
+// - If the tombstones of a load do not fit, and a key may be in several partitions, a second load follows. All values are
+//   known then, so it keeps only the tombstones that hide one.
 // - The subscription names the topic by its id, so positions never apply to another topic with the same name.
 // - A topic counts as deleted when both a leader and the layout lack it, because one node may lag.
 // - After any other irregularity it subscribes again, at its positions.
@@ -22,6 +24,7 @@
 #include "client/core/key_value/staged_records.h"
 #include "client/core/subscriber/purge_watch.h"
 #include "client/core/subscriber/subscriber_sessions.h"
+#include "protocol/base/record_batch.h"
 
 namespace sluice {
 
@@ -36,6 +39,7 @@ class TopicFollower final : public ClusterObserver,
   class Owner {
    public:
     virtual void show(std::int32_t partition, PartitionUpdate update) = 0;
+    virtual bool has_copy(std::string_view key) const = 0;
     virtual void topic_grew() = 0;
     virtual void topic_deleted() = 0;
     virtual void end(const Error& why) = 0;
@@ -50,6 +54,8 @@ class TopicFollower final : public ClusterObserver,
   /// A node has described the topic. Returns false while another topic with this name is followed.
   bool follow(const TopicId& id, std::size_t partitions);
   void stop();
+  /// The owner has forgotten tombstones before it had the values of all partitions.
+  void forgot_tombstones() { lacks_tombstones_ = true; }
 
   /// nullopt: the topic does not exist.
   const std::optional<TopicId>& id() const { return id_; }
@@ -61,10 +67,11 @@ class TopicFollower final : public ClusterObserver,
 
  private:
   struct Cursor {
-    std::int64_t next = -1;   ///< to read; -1: the log's start
-    std::int64_t shown = -1;  ///< see position()
-    std::int64_t end = 0;     ///< the highest stable offset that a node has named
-    std::int64_t start = 0;   ///< of the log, as its leader has reported it
+    std::int64_t next = -1;           ///< to read; -1: the log's start
+    std::int64_t shown = -1;          ///< see position()
+    std::int64_t end = 0;             ///< the highest stable offset that a node has named
+    std::int64_t start = 0;           ///< of the log, as its leader has reported it
+    std::int64_t subscribed_end = 0;  ///< the stable offset when the subscription began
     std::int64_t damaged_at = -1;
     LeaderEpoch epoch{-1};
     PurgeWatch purges;
@@ -88,6 +95,10 @@ class TopicFollower final : public ClusterObserver,
   void take(std::int32_t partition, const native::DeliveredPart& part);
   base::Result<void> stage(std::int32_t partition, ByteSpan batches);
   void show_if_true(std::int32_t partition, std::int64_t stable_offset);
+  bool is_in_doubt() const { return lacks_tombstones_ && has_misplaced_key_; }
+  bool may_hide_others(std::int32_t partition, std::string_view key, const RecordView& tombstone) const;
+  bool make_room();
+  void end_load();
   Cursor& cursor_of(std::int32_t partition) { return cursors_[static_cast<std::size_t>(partition)]; }
 
   Owner& owner_;
@@ -97,6 +108,8 @@ class TopicFollower final : public ClusterObserver,
   std::optional<TopicId> id_;
   std::vector<Cursor> cursors_;
   StagedRecords staged_;
+  bool lacks_tombstones_ = false, has_misplaced_key_ = false;
+  std::map<std::int32_t, std::int64_t> first_load_ends_;  ///< by partition; empty unless the second load runs
 
   SubscriberSessions sessions_;
   std::map<std::uint32_t, std::int32_t> partition_by_handle_;

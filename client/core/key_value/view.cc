@@ -58,7 +58,9 @@ void KeyValue::Impl::apply(std::int32_t partition, PartitionUpdate update) {
   {
     const auto lock = locked();
     entries.apply(partition, std::move(update), watches_.empty() ? nullptr : &changes);
-    entries.forget_tombstones(std::max(kRecentTombstoneBytes, follower->is_current() ? 0 : options.max_bytes / 4));
+    const bool loads = !follower->is_current();
+    if (entries.forget_tombstones(std::max(kRecentTombstoneBytes, loads ? options.max_bytes / 4 : 0)) && loads)
+      follower->forgot_tombstones();
   }
   report(watches_, std::move(changes));
 }

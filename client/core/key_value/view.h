@@ -82,6 +82,7 @@ struct sluice_key_value::KeyValue::Impl final : sluice::TopicFollower::Owner, st
     Changed changed;
   };
   void show(std::int32_t partition, sluice::PartitionUpdate update) override;
+  bool has_copy(std::string_view key) const override { return entries.has_copy(key); }
   void topic_grew() override;
   void topic_deleted() override;
   void warn_of_misplaced_key(std::int32_t partition, const sluice::PartitionUpdate& update);

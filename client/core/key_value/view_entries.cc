@@ -69,12 +69,13 @@ void ViewEntries::clear(Changes* changes) {
   *this = {};
 }
 
-void ViewEntries::forget_tombstones(std::size_t recent_bytes) {
-  if (tombstone_bytes_ - forgotten_at_ <= 2 * recent_bytes) return;
+bool ViewEntries::forget_tombstones(std::size_t recent_bytes) {
+  if (tombstone_bytes_ - forgotten_at_ <= 2 * recent_bytes) return false;
   forgotten_at_ = tombstone_bytes_ - recent_bytes;
-  std::erase_if(tombstones_, [this](const auto& one) {
+  const std::size_t forgotten = std::erase_if(tombstones_, [this](const auto& one) {
     return one.second.arrival <= forgotten_at_ && !copies_.contains(one.first);
   });
+  return forgotten > 0;
 }
 
 void ViewEntries::set(std::int32_t partition, KeyedRecord record, Changes* changes) {

@@ -33,14 +33,16 @@ class ViewEntries {
   /// Begins behind the key `after`, unless that is empty. A `limit` of 0 means all.
   std::vector<KeyValueEntry> with_prefix(std::string_view prefix, std::string_view after = {},
                                          std::size_t limit = 0) const;
+  /// Whether any partition has a value of the key, even a hidden one.
+  bool has_copy(std::string_view key) const { return copies_.contains(key); }
   std::size_t size_bytes() const { return bytes_; }
 
   // These add to `changes`, unless it is nullptr.
   void apply(std::int32_t partition, PartitionUpdate update, Changes* changes);
   void clear(Changes* changes);
   /// From time to time, forgets the tombstones that hide nothing. The last `recent_bytes` of them stay, because an older
-  /// value may still be on its way from another partition.
-  void forget_tombstones(std::size_t recent_bytes);
+  /// value may still be on its way from another partition. Returns whether it forgot any.
+  bool forget_tombstones(std::size_t recent_bytes);
 
  private:
   struct Tombstone {

@@ -185,6 +185,22 @@ TEST_F(KeyValueTest, TombstonesDoNotCountAsEntries) {
   EXPECT_EQ(content(view), "");
 }
 
+TEST_F(KeyValueTest, TombstonesHideValuesEvenIfTheyDoNotFitIntoTheView) {
+  ASSERT_TRUE(open({.partitions = 2}).close().get());
+  for (const std::int32_t partition : {0, 1}) {
+    const std::string key = std::to_string(partition);
+    publish({.key = key, .value = "old", .partition = 1 - partition, .timestamp_ms = 1'000});
+    publish({.key = key, .partition = partition});
+  }
+  publish({"kept", "1"});
+  // The first round overfills the entries, and the second one the records that are staged.
+  for (const int count : {8, 24}) {
+    for (int nth = 0; nth < count; ++nth)
+      publish({.key = std::string(900'000, 'k') + std::to_string(nth), .partition = nth % 2});
+    EXPECT_EQ(open({.max_bytes = 1'000}).entries().size(), 1U) << count;
+  }
+}
+
 TEST_F(KeyValueTest, WarnsOfATopicThatIsNotCompacted) {
   create();
   publish({"a", "1"});
