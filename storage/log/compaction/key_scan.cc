@@ -37,7 +37,7 @@ Progress KeyScan::take_batch() {
     if (!outcome_.first_purgeable) outcome_.first_purgeable = position;
   } else if (header.control() || cursor_.is_aborted()) {
     table_.drop(position, header.next_offset());
-  } else if (records_.load(header, cursor_.bytes())) {
+  } else if ((bounds_.trusts_heads || cursor_.is_whole()) && records_.load(header, cursor_.bytes())) {
     waiting_ = records_.all();
     return enter_keys();
   }

@@ -22,6 +22,7 @@ inline constexpr std::size_t kKeysAStep = 128;
 struct ScanBounds {
   Offset from, sealed_end, stable_end;
   std::optional<std::int64_t> young_after_ms;
+  bool trusts_heads = true;  ///< false: the scan reads each batch whole
 };
 
 struct ScanOutcome {

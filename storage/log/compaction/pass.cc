@@ -50,7 +50,24 @@ Result<Progress> CompactionPass::check_heads() {
     context_.log.read(*offset, 1, plan_.stable_end, head_check_.begin(context_));
   }
   if (head_check_.waits()) return Progress::waits;
-  return head_check_.take().map([](const LogRead&) { return Progress::worked; });
+  return head_check_.take().map([this](const LogRead& read) {
+    const auto is_readable = [](const SharedBytes& batch) {
+      const BatchHeader header = *parse_batch_header(batch);
+      return header.filler() || KeyedRecords().load(header, batch);
+    };
+    if (!std::ranges::all_of(read.batches, is_readable)) begin_again_without_heads();
+    return Progress::worked;
+  });
+}
+
+/// A record can be malformed after a sound head. Its key must replace nothing, but the table can't take a key back.
+void CompactionPass::begin_again_without_heads() {
+  abandon();
+  ranges_.clear();
+  removal_.reset();
+  scan_.reset();
+  bounds_.trusts_heads = false;
+  context_.log.new_generation(new_generation_.begin(context_));
 }
 
 void CompactionPass::plan_rewrites() {

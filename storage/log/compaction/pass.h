@@ -46,13 +46,14 @@ class CompactionPass {
  private:
   Result<Progress> begin_scan();
   Result<Progress> check_heads();
+  void begin_again_without_heads();
   void plan_rewrites();
   void end_rewrite();
   void leave_note(std::int64_t now_ms);
 
   const PassContext context_;
   const PassPlan plan_;
-  const ScanBounds bounds_;
+  ScanBounds bounds_;
   Awaited<std::uint32_t> new_generation_;
   std::uint32_t generation_ = 0;
   std::optional<KeyScan> scan_;

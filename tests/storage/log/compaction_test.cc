@@ -111,6 +111,24 @@ TEST(Compaction, AFlippedBitInTheKeyOfALargeRecordRemovesNothing) {
     }
 }
 
+TEST(Compaction, ALargeRecordWithAMalformedEndReplacesNothing) {
+  for (const bool first_is_clean : {false, true}) {
+    KeyedLog m(1, {.tail_bytes = 0});
+    m.put({{"a", "1"}});
+    m.put({{"b", "1"}});
+    if (first_is_clean) ASSERT_TRUE(m.compact());
+    BatchBuilder builder({});
+    builder.add(2, as_bytes(std::string("a")), as_bytes(std::string(1U << 20, 'x')));
+    std::vector<std::byte> batch = builder.build();
+    batch.back() = std::byte{1};  // -1 headers
+    store_be(batch.data() + 17, crc32c(ByteSpan(batch).subspan(21)));
+    m.add(std::move(batch));
+    m.put({{"b", "2"}});
+    ASSERT_TRUE(m.compact());
+    EXPECT_EQ(m.shown(), "0:a=1 3:b=2");
+  }
+}
+
 TEST(Compaction, APassThatFreesNothingReadsAFiftiethOfABucket) {
   KeyedLog m(1, {.tail_bytes = 0});
   // Each object has seven whole chunks, and a small one at its end.
