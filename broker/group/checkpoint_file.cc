@@ -195,7 +195,7 @@ Result<void> read_partition(const std::string& body, Checkpoint& out) {
   partition.log.compaction = {Offset(message.clean_end()), Offset(message.purged_below())};
   partition.log.compaction.filled_below = Offset(message.filled_below());
   for (const auto& note : message.notes())
-    partition.log.compaction.notes.push_back({Offset(note.end()), note.time_ms()});
+    partition.log.compaction.notes.push_back({Offset(note.end()), note.time_ms(), note.provisional()});
   out.partitions.push_back(std::move(partition));
   return {};
 }
@@ -313,6 +313,7 @@ void CheckpointWriter::end_partition(const storage::LogState& log) {
     auto& to = *message.add_notes();
     to.set_end(note.end.value);
     to.set_time_ms(note.time_ms);
+    to.set_provisional(note.provisional);
   }
   add(Section::partition, message.SerializeAsString());
   end_frame(Section::partition, true);

@@ -64,7 +64,7 @@ std::optional<CompactionSchedule::Due> CompactionSchedule::due(const CompactionF
   if (facts.settings.deletes()) plan.merge_within_ms = facts.settings.segment_ms;
   for (const storage::PassNote& note : facts.log.compaction.notes) {
     if (!facts.may_purge || facts.wall_ms - note.time_ms < settings.delete_retention_ms) break;
-    if (unconfirmed_from_ && note.end > *unconfirmed_from_) break;
+    if (note.provisional) break;
     plan.purge_below = note.end;
   }
   const Dirt dirt = dirt_of(facts, plan.young_after_ms.value_or(kNoTimeLimit));
@@ -79,7 +79,6 @@ std::optional<CompactionSchedule::Due> CompactionSchedule::due(const CompactionF
 void CompactionSchedule::passed(const storage::ScanOutcome& outcome, SteadyTime now, Nanos took) {
   constexpr int kRestsAPass = 3;  // so requests keep a partition busy for a quarter of the time at most
   last_ = outcome;
-  if (!unconfirmed_from_) unconfirmed_from_ = outcome.first_purgeable;
   next_request_ = now + kRestsAPass * took;
   next_timed_pass_ = now + options_.pause;
   failures_ = 0;
@@ -87,11 +86,10 @@ void CompactionSchedule::passed(const storage::ScanOutcome& outcome, SteadyTime 
 }
 
 bool CompactionSchedule::confirm_notes(storage::PartitionLog& log, std::int64_t trusted_ms) {
-  const auto from = std::exchange(unconfirmed_from_, std::nullopt);
-  if (!from) return false;
+  if (std::ranges::none_of(log.compaction().notes, &storage::PassNote::provisional)) return false;
   storage::CompactionState state = log.compaction();
   for (storage::PassNote& note : state.notes)
-    if (note.end > *from) note.time_ms = trusted_ms;
+    if (std::exchange(note.provisional, false)) note.time_ms = trusted_ms;
   log.set_compaction(std::move(state));
   return true;
 }

@@ -42,7 +42,7 @@ class CompactionSchedule {
   void passed(const storage::ScanOutcome& outcome, SteadyTime now, Nanos took = Nanos(0));
   /// A pass can end while the clock is wrong, and an early note would cause an early purge. So new notes get the next
   /// time that is trusted. Returns whether there were any.
-  bool confirm_notes(storage::PartitionLog& log, std::int64_t trusted_ms);
+  static bool confirm_notes(storage::PartitionLog& log, std::int64_t trusted_ms);
   void failed(std::string why, SteadyTime now);
   /// Why the last pass has failed; empty if it has not.
   const std::string& failure() const { return failure_; }
@@ -66,7 +66,6 @@ class CompactionSchedule {
 
   const storage::CompactionOptions& options_;
   storage::ScanOutcome last_{Offset(0), Offset(0)};
-  std::optional<Offset> unconfirmed_from_;  ///< the notes after it wait for a trusted time
   SteadyTime next_timed_roll_{0}, next_timed_pass_{0}, next_request_{0}, next_try_{0};
   unsigned failures_ = 0;  ///< in a row
   std::string failure_;

@@ -112,7 +112,8 @@ void Compactor::look_at_next_partitions(Replica& replica) {
 void Compactor::look_at(const Key& key, const Target& target) {
   if (!target.may_be_compacted()) return;
   CompactionSchedule& schedule = schedules_.try_emplace(key, options_).first->second;
-  if (clock_trusted_ && schedule.confirm_notes(*target.partition->log, context_.time.now(context_.clock).count()))
+  if (clock_trusted_ &&
+      CompactionSchedule::confirm_notes(*target.partition->log, context_.time.now(context_.clock).count()))
     target.replica->log_compacted(*target.partition);
   const CompactionFacts facts = facts_of(target);
   if (const auto due = due_pass(key, schedule, facts)) next_round_[key] = due->dirty_ratio;

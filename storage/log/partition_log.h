@@ -101,6 +101,7 @@ struct StoredSegment {
 struct PassNote {
   Offset end;
   std::int64_t time_ms = 0;
+  bool provisional = false;  ///< the clock may have been wrong, so the note waits for a trusted time
   friend bool operator==(const PassNote&, const PassNote&) = default;
 };
 

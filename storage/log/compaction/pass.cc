@@ -114,7 +114,7 @@ void CompactionPass::leave_note(std::int64_t now_ms) {
   std::erase_if(state.notes, [this](const PassNote& note) { return note.end <= plan_.purge_below; });
   if (outcome().first_purgeable.value_or(state.clean_end) < state.clean_end) {
     if (state.notes.size() >= kMostNotes) state.notes.pop_back();
-    state.notes.push_back({state.clean_end, now_ms});
+    state.notes.push_back({state.clean_end, now_ms, true});
   }
   context_.log.set_compaction(std::move(state));
 }

@@ -89,6 +89,22 @@ TEST_F(Compacting, APassDuringAWrongClockDoesNotShortenTheLifeOfTombstones) {
   EXPECT_EQ(after(Seconds(40)).front(), "2");
 }
 
+TEST_F(Compacting, ARestartDoesNotConfirmTheTimeOfAWrongClock) {
+  create({.delete_retention_ms = 60'000, .max_lag_ms = 600'000});
+  put("a", "1");
+  put("a", {});
+  put("b", "2");
+  m.run(Seconds(2));
+  m.clock().set_wall_skew(-std::chrono::hours(1));
+  put(kCompactNowKey, {});
+  EXPECT_EQ(after(Seconds(5)).front(), "(null)");
+  m.checkpoint();
+  ASSERT_TRUE(m.crash());
+  m.clock().set_wall_skew(Millis(0));
+  EXPECT_EQ(after(Seconds(50)).front(), "(null)");
+  EXPECT_EQ(after(Seconds(40)).front(), "2");
+}
+
 TEST_F(Compacting, TinyTombstonesWaitForTheLagOrForARequest) {
   create({.max_lag_ms = 600'000});
   const std::string large(2'000, 'x');
