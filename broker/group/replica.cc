@@ -171,13 +171,8 @@ void Replica::remove_deleted_now() {
   deleted_logs_.remove(deleting());
   if (group_.held || capture_) return;
   for (const auto& [id, partition] : group_.partitions) {
-    // Only drop_records() empties a log ahead of its state.
-    storage::PartitionLog* const log = partition->log.get();
-    if (log == nullptr || !log->has_garbage() || log->start_offset() < log->end_offset() ||
-        log->start_offset() <= partition->state.start_offset() || log->unspilled_bytes() > 0)
-      continue;
-    log->mark();
-    log->remove_garbage([](const Result<void>& removed) {
+    if (!partition->log || !partition->log->has_garbage()) continue;
+    partition->log->remove_deleted([](const Result<void>& removed) {
       if (!removed) log_warn("a segment of deleted records stays: {}", removed.error().message);
     });
     spill_.count(*partition);

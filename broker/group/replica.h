@@ -210,7 +210,7 @@ class Replica final : private GroupLog::Events {
   /// Answers producers whose batches wait for space on a disk. Those that have their offsets are still written when
   /// there is some, and a retry of an idempotent producer then finds them. `journal`: it has no space either.
   void answer_unwritten(const Error& why, bool journal);
-  /// Unlinks the files of deleted partitions, although the disk has no room for the checkpoint that should come first.
+  /// Unlinks the files of deleted records, although the disk has no room for the checkpoint that should come first.
   void remove_deleted_now();
   /// Fails everything that waits; nothing is submitted any more.
   void stop_requests(const Error& why);

@@ -78,6 +78,7 @@ class PartitionLog::Impl final : public TailHolder, public std::enable_shared_fr
   void skip_to(Offset offset);
   bool busy() const { return busy_ > 0; }
   void remove_garbage(Done done);
+  void remove_deleted(Done done);
   void abandon();
   void remove_all(Done done);
   std::vector<SegmentInfo> segments() const;

@@ -163,6 +163,7 @@ void PartitionLog::Impl::collect_garbage() {
     unspilled_aborts_.drop_below(spilled_end_);
     forget_active();
   }
+  for (std::size_t i = 0; i < count; ++i) segments_[i].deleted = true;
   retire(0, count);
 }
 
@@ -234,6 +235,16 @@ void PartitionLog::Impl::remove_garbage(Done done) {
     unlinking_.segments -= going.segments;
     done(std::move(removed));
   });
+}
+
+void PartitionLog::Impl::remove_deleted(Done done) {
+  mark_.reset();  // of a checkpoint that has failed
+  collect_garbage();
+  // The last checkpoint still needs the live records of the segments that compaction has replaced.
+  const auto kept =
+      std::ranges::partition(garbage_, [this](const Segment& one) { return one.deleted || start_ == end_; });
+  removable_garbage_ = garbage_.size() - kept.size();
+  remove_garbage(std::move(done));
 }
 
 void PartitionLog::Impl::let_tail_go() {
@@ -323,6 +334,7 @@ bool PartitionLog::has_garbage() const { return impl_->has_garbage(); }
 std::uint64_t PartitionLog::garbage_bytes() const { return impl_->garbage_bytes(); }
 PartitionLog::Files PartitionLog::files() const { return impl_->files(); }
 void PartitionLog::remove_garbage(UniqueFunction<void(Result<void>)> done) { impl_->remove_garbage(std::move(done)); }
+void PartitionLog::remove_deleted(UniqueFunction<void(Result<void>)> done) { impl_->remove_deleted(std::move(done)); }
 void PartitionLog::abandon() { impl_->abandon(); }
 void PartitionLog::remove_all(UniqueFunction<void(Result<void>)> done) { impl_->remove_all(std::move(done)); }
 std::vector<PartitionLog::SegmentInfo> PartitionLog::segments() const { return impl_->segments(); }

@@ -274,6 +274,9 @@ class PartitionLog {
   Files files() const;
   /// Unlinks the segments that were garbage at the last mark().
   void remove_garbage(UniqueFunction<void(Result<void>)> done);
+  /// For a disk without room for a checkpoint: unlinks the segments that the start has passed. A process that opens the
+  /// last checkpoint misses them until it has moved the start again. No checkpoint may be under way.
+  void remove_deleted(UniqueFunction<void(Result<void>)> done);
   /// Says that the partition was deleted. Its memory is freed, at the latest when the
   /// write in flight ends. All later calls fail with unknown_topic. The files stay.
   void abandon();

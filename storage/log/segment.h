@@ -27,6 +27,7 @@ struct Segment {
   std::optional<Offset> last_abort;     ///< the offset of its last abort marker, if that was appended since the start
   bool closed = false;                  ///< the next batch begins another segment
   bool unsynced = false;
+  bool deleted = false;           ///< it became garbage because the start has passed it
   bool suspect = false;           ///< see PartitionLog::suspect()
   bool allocated_ahead = false;   ///< for runs: its file may be much longer than size_bytes
   bool index_distrusted = false;  ///< its index file was wrong once, so indexes are rebuilt from the segment

@@ -70,6 +70,29 @@ TEST_F(ShardReserve, PositionsLeaveEnoughForADeletion) {
   expect_room();
 }
 
+TEST_F(ShardReserve, ATrimNeedsNoRoomForACheckpoint) {
+  for (int i = 0; i < 10; ++i) ASSERT_TRUE(produce(large, {}, 1));
+  store.set_capacity(store.used_bytes());
+  ASSERT_TRUE(command(AdvanceStartCommand{partition(), Offset(kRecords)}));
+  expect_room();
+  EXPECT_EQ(values(1).size(), 11U);
+}
+
+TEST_F(ShardReserve, AStartRepeatsATrimWhoseFilesAreGone) {
+  ASSERT_TRUE(produce("trimmed"));
+  ASSERT_TRUE(produce("kept"));
+  for (int i = 0; i < 10; ++i) ASSERT_TRUE(produce(large, {}, 1));
+  store.set_capacity(1);
+  ASSERT_TRUE(command(AdvanceStartCommand{partition(), Offset(kRecords + 1)}));
+  run(std::chrono::seconds(5));
+  EXPECT_TRUE(files("0000-0/00000000000000000000").empty());
+  store.set_capacity(64 * kMiB);
+  ASSERT_TRUE(crash());
+  expect_room();
+  EXPECT_FALSE(replica().damaged());
+  EXPECT_EQ(values(), std::vector<std::string>{"kept"});
+}
+
 TEST_F(ShardReserve, ADeletionNeedsNoRoomForACheckpoint) {
   ASSERT_TRUE(produce("in the journal"));
   for (int i = 0; i < 10; ++i) ASSERT_TRUE(produce(large, {}, 1));
