@@ -178,6 +178,8 @@ class GroupLog final : private RaftOutput {
   /// The last offer since the previous call.
   std::optional<Offer> take_offer() { return std::exchange(offer_, std::nullopt); }
   LogIndex last_index() const { return raft_.last_index(); }
+  /// Some leader has committed entries that this log lacks.
+  bool is_behind() const { return last_index() < progress_; }
   bool has_last_entry_of(const SnapshotMeta& checkpoint) const {
     return raft_.has_entry(checkpoint.last_index, checkpoint.last_term);
   }

@@ -38,7 +38,10 @@ class QueueLog : public std::enable_shared_from_this<QueueLog> {
   bool is_behind() const { return full_.size() >= 2; }
 
   // ---- For QueueMachine ----
-  bool wants_to_submit() const { return is_open() && !in_flight_ && (urgent_ || !full_.empty()); }
+  /// The changes wait while the disk has only the space that a deletion needs.
+  bool wants_to_submit() const {
+    return is_open() && !in_flight_ && (urgent_ || !full_.empty()) && !group_->context.reserve_nearly_gone;
+  }
   void submit();
   /// Returns those who wait.
   std::vector<Committed> close();

@@ -142,6 +142,8 @@ class Replica final : private GroupLog::Events {
   static constexpr std::uint64_t kLoadOfBatch = 1024;
   /// This node's disk is full, or the group has no majority without its full disks.
   bool lacks_room() const { return context_.disk_full() || log_.voters_room() == VotersRoom::lacking; }
+  /// The rest of the disk's reserve is kept for work that has begun, and for deletions.
+  bool reserve_spent() const { return context_.reserve_spent; }
   void set_voters_room(VotersRoom room) { log_.set_voters_room(room); }
   bool stopped() const { return group_.stopped; }
 

@@ -83,6 +83,7 @@ struct ReplicaContext {
   SteadyTime journal_shared{0};       ///< when an entry last took its batches through the journal
   bool disk_exhausted = false;        ///< see SpaceGuard::exhausted()
   bool reserve_spent = false;         ///< see SpaceGuard::spent()
+  bool reserve_nearly_gone = false;   ///< see SpaceGuard::nearly_gone()
 
   /// Small batches take memory beside their bytes. This is true if that is as much as the bytes of a group may take.
   bool many_unspilled() const { return unspilled_batches * storage::kTailBatchBytes > max_unspilled_bytes; }

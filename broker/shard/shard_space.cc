@@ -28,6 +28,7 @@ void Shard::check_space(std::size_t unspilled_bytes) {
   const SteadyTime now = seams_.clock.steady();
   context_.disk_exhausted = space_.exhausted() || journal_disk.exhausted();
   context_.reserve_spent = space_.spent();
+  context_.reserve_nearly_gone = space_.nearly_gone();
   if (journal_->waits_for_space() && !journal_disk_ && now >= next_release_) {
     next_release_ = now + kReleaseEvery;
     // If all groups go on without this node, it keeps enough to free its disk later.

@@ -68,6 +68,8 @@ void SpaceGuard::check(std::uint64_t unspilled_bytes, std::uint64_t checkpoint_b
   spent_ = full_ && space->free_bytes < reserve_->piece_bytes() && reserve_->missing_bytes() > reserve_->held_bytes();
 }
 
+bool SpaceGuard::nearly_gone() const { return spent_ && reserve_->missing_bytes() > 3 * reserve_->held_bytes(); }
+
 bool SpaceGuard::has_room_for(std::uint64_t bytes) const {
   const auto space = disk_.space(directory_);
   return !space || (space->free_bytes >= bytes && space->free_files > 0);

@@ -67,6 +67,8 @@ class SpaceGuard {
   bool exhausted() const { return exhausted_; }
   /// The disk has no room, and the rest of the reserve is kept for commands.
   bool spent() const { return spent_; }
+  /// Less than a quarter of the reserve is left, too. That rest is kept for deletions.
+  bool nearly_gone() const;
   /// The disk has little room left: files that nobody needs are to be deleted now.
   bool scarce() const { return full_ || scarce_; }
   /// Whether compaction may let a new file grow to this size. A large file must not make the disk full. A small one may

@@ -305,7 +305,7 @@ void QueueLeader::arm_timer(const JobTime& time) {
   // Other queues free the memory of the Raft group without a word.
   if (waits_for_room_ || fresh_waits_ || records_->error(false) || records_->error(true) || !index.delayed.empty())
     within(kLeaderLooksEvery);
-  if (state().scanned().end < scan_end()) within(kLeaderLooksEvery);
+  if (state().scanned().end < scan_end() || replica_.reserve_spent()) within(kLeaderLooksEvery);
   if (!index.lease_ends.empty()) within(index.lease_ends.begin()->first - time.leases);
   if (!index.retrying.empty()) at(*index.retrying.begin());
   if (!index.delayed.empty() && may_wake(*index.delayed.begin())) at(*index.delayed.begin());

@@ -26,7 +26,7 @@ std::optional<Offset> QueueLeader::next_ready(bool due) const {
   const JobIndex& index = board_.index();
   if ((due ? index.due.empty() : index.fresh.empty()) || index.count(JobState::running) >= state().rules.running)
     return std::nullopt;
-  if (!due && fresh_waits_) return std::nullopt;
+  if ((!due && fresh_waits_) || replica_.reserve_spent()) return std::nullopt;
   const Offset first = due ? index.due.begin()->second : *index.fresh.begin();
   const bool has_error = records_->error(false) || records_->error(true);
   if (has_error && records_->error(board_.jobs().find(first)->is_spooled())) return std::nullopt;
