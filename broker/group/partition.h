@@ -89,6 +89,7 @@ struct Partition {
   std::uint64_t captured = 0;      ///< number of the last Capture that has it, or that it is younger than
   Offset expired_below{0};         ///< at the leader: a queue delays retention or compaction below this offset
   Offset doomed_below{0};          ///< at the leader: retention moves the start here when the queues have read so far
+  Offset trims_below{0};           ///< at the leader: a trim to this offset waits for followers with full disks
   Offset compact_below{0};         ///< the offset behind the last request for compaction since the start
 };
 

@@ -159,6 +159,14 @@ std::uint64_t Replica::renew_checkpoint() {
 
 // ---- Space ----
 
+void Replica::complete_trim(const Partition& partition, Offset start) {
+  const PartitionState& state = partition.state;
+  if (!ready() || start <= std::max(state.start_offset(), partition.trims_below) || start > state.end_offset()) return;
+  log_info("{}: its start moves to {}, because a full replica has begun that deletion",
+           context_.observer.text_of(state.id()), start.value);
+  delete_records(state.id(), start, [](const Result<Offset>&) {});
+}
+
 void Replica::drop_records(Partition& partition, Offset start) {
   group_.before_change(partition);
   partition.log->advance_start(std::min(start, partition.log->end_offset()));

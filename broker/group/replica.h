@@ -245,7 +245,9 @@ class Replica final : private GroupLog::Events {
   void count_log(Partition& partition) { spill_.count(partition); }
 
   // ---- For the Reclaimer ----
-  /// Gives up the records below `start`, whose deletion is committed but not applied here. Only the log's start moves.
+  /// Some replica has dropped the records below `start`. The leader trims them, unless that is done or under way.
+  void complete_trim(const Partition& partition, Offset start);
+  /// Gives up the records below `start`, whose deletion is not applied here. Only the log's start moves.
   void drop_records(Partition& partition, Offset start);
   /// The partitions that have a directory which neither this replica nor its entries use. Unfinished copies leave these.
   std::vector<PartitionId> strays() const;

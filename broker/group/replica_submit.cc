@@ -72,10 +72,15 @@ void Replica::answer_unwritten(const Error& why, bool journal) {
 void Replica::delete_records(const PartitionId& id, Offset before, UniqueFunction<void(Result<Offset>)> done) {
   Partition* const partition = find(id);
   if (partition == nullptr || !partition->memory) {
-    return submit(AdvanceStartCommand{id, before}, [done = std::move(done)](Result<std::uint64_t> start) mutable {
-      if (!start) return done(fail(std::move(start.error())));
-      done(Offset(static_cast<std::int64_t>(*start)));
-    });
+    // A full follower may have to drop these records before it can reach the entry (broker/shard/reclaimer.h).
+    if (partition != nullptr && log_.voters_room() == VotersRoom::lacking)
+      partition->trims_below = std::max(partition->trims_below, before);
+    return submit(AdvanceStartCommand{id, before},
+                  [this, id, done = std::move(done)](Result<std::uint64_t> start) mutable {
+                    if (Partition* const untrimmed = start ? nullptr : find(id)) untrimmed->trims_below = Offset(0);
+                    if (!start) return done(fail(std::move(start.error())));
+                    done(Offset(static_cast<std::int64_t>(*start)));
+                  });
   }
   if (!ready()) return done(fail(Errc::not_leader, fmt::format("group {} is not led here", group_.id.value)));
   partition->memory->log.advance_start(before);

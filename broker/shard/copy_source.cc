@@ -43,7 +43,9 @@ void read_batches(Replica& replica, const CopyQuestion& question, CopyAnswered d
   if (partition->memory || end > partition->state.end_offset())
     return done(fail(Errc::invalid_argument,
                      fmt::format("partition {} has no offset {} on its disk", question.partition->text(), end.value)));
-  const Offset start = partition->log->start_offset(), from = std::max(start, Offset(question.from));
+  if (end == Offset(0)) replica.complete_trim(*partition, Offset(question.from));
+  const Offset start = std::max(partition->log->start_offset(), partition->trims_below);
+  const Offset from = std::max(start, Offset(question.from));
   CopyAnswer answer{question.checkpoint, start.value, {}};
   if (from >= end) return done(std::move(answer));
   partition->read(from, std::min(question.max_bytes, kMostCopiedAtOnce), end,

@@ -16,9 +16,9 @@ struct CopyQuestion {
   LogIndex checkpoint;  ///< 0 without a partition: the newest one
   /// With a partition, it asks for the batches in [from, end). Without, for the checkpoint's file from byte `from` on.
   std::optional<PartitionId> partition = {};
-  std::int64_t from = 0, end = 0;
-  std::size_t max_bytes = 0;  ///< a first batch may be larger
-  bool repairs = false;       ///< RepairSource answers, and `checkpoint` is the applied index of the replica that asks
+  std::int64_t from = 0, end = 0;  ///< the Reclaimer has no `end`, and has dropped the records below `from`
+  std::size_t max_bytes = 0;       ///< a first batch may be larger
+  bool repairs = false;  ///< RepairSource answers, and `checkpoint` is the applied index of the replica that asks
 };
 
 struct CopyAnswer {

@@ -9,11 +9,14 @@ namespace sluice::broker {
 namespace {
 constexpr std::size_t kReclaimedALook = 512;
 constexpr Offset kBehindAllRecords{INT64_MAX};
+constexpr std::uint64_t kLooksBetweenTrimChecks = 5;
 }  // namespace
 
 void Reclaimer::look() {
-  if (!ask_ || !context_.disk_exhausted) return round_.clear();
-  if (round_.empty()) begin_round();
+  if (!context_.disk_exhausted) round_.clear();
+  if (++looks_ % kLooksBetweenTrimChecks == 0) find_unfinished_trims();
+  if (!ask_) return;
+  if (context_.disk_exhausted && round_.empty()) begin_round();
   left_ = kReclaimedALook;
   ask_next();
 }
@@ -34,6 +37,17 @@ void Reclaimer::begin_round() {
   std::ranges::sort(round_, {}, [](const Held& held) { return std::tuple(held.bytes, held.partition); });
 }
 
+void Reclaimer::find_unfinished_trims() {
+  for (const auto& replica : replicas_) {
+    if (replica->held() || replica->group() == kControllerGroup) continue;
+    for (const auto& [id, partition] : replica->partitions()) {
+      if (!partition->log || partition->log->start_offset() <= partition->state.start_offset()) continue;
+      replica->complete_trim(*partition, partition->log->start_offset());
+      if (!context_.disk_exhausted) round_.push_back({replica->group(), id});
+    }
+  }
+}
+
 void Reclaimer::ask_next() {
   for (; !asks_ && left_ > 0 && !round_.empty(); --left_) {
     const Held held = round_.back();
@@ -48,9 +62,11 @@ void Reclaimer::ask_next() {
     if (replica->log().leader() == NodeId()) continue;
     // A source answers only if it has applied as much. It may still lack a partition that is newer than that.
     // The own rows can't confirm a deletion, because they stand still when the journal is full.
-    const bool is_own = replica->find(held.partition) != nullptr;
+    const Partition* const own = replica->find(held.partition);
+    const bool is_own = own != nullptr;
+    const Offset start = is_own && own->log ? own->log->start_offset() : Offset(0);
     asks_ = true;
-    ask_(replica->log().leader(), {held.group, replica->applied_index(), held.partition, 0, 0, 1},
+    ask_(replica->log().leader(), {held.group, replica->applied_index(), held.partition, start.value, 0, 1},
          [this, alive = std::weak_ptr(alive_), held, is_own](const Result<CopyAnswer>& answer) {
            if (alive.expired()) return;
            asks_ = false;

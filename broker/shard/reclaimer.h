@@ -2,8 +2,11 @@
 // records, because other records come first. So the reclaimer asks the leaders where each partition starts, and drops the
 // records below that start. It also removes the files of unfinished copies.
 //
-// Invariants: it drops only records whose deletion is committed, in their own group or in the controller's. It changes no
-// replicated state. One question is under way at most. Owner: Shard. Thread safety: the shard's thread.
+// The leader's answer includes a trim that can't commit without this follower. A later leader may lack that trim, so the
+// reclaimer reports each log that starts after its state, and the leader then repeats the trim.
+//
+// Invariants: it drops only records whose deletion the controller has committed, or the group's leader has accepted.
+// One question is under way at most. Owner: Shard. Thread safety: the shard's thread.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +25,7 @@ class Reclaimer {
             ReplicaContext& context, AskForCopy& ask, GroupDirectories& directories)
       : replicas_(replicas), copiers_(copiers), context_(context), ask_(ask), directories_(directories) {}
 
-  /// Call this once a second. It does nothing while the disk has room.
+  /// Call this once a second.
   void look();
 
  private:
@@ -33,6 +36,7 @@ class Reclaimer {
   };
   Replica* follower_of(RaftGroupId group) const;
   void begin_round();
+  void find_unfinished_trims();
   void ask_next();
   void drop(const Held& held, Offset start);
 
@@ -43,6 +47,7 @@ class Reclaimer {
   GroupDirectories& directories_;
   std::vector<Held> round_;  ///< the largest one is the last, and goes first
   std::size_t left_ = 0;     ///< partitions until the next look()
+  std::uint64_t looks_ = 0;
   bool asks_ = false;
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);  ///< callbacks hold it weakly
 };

@@ -133,6 +133,17 @@ TEST_F(FullDisks, ADeletionWorksWhenOnlyFullNodesAreLeft) {
   EXPECT_EQ(outcome(), "");
 }
 
+TEST_F(FullDisks, ATrimWorksWhenItNeedsAFullFollowerThatIsFarBehind) {
+  form({7, 14, 100});
+  fill();
+  await([this] { return leader_of_topic("clicks") == api_of(machines_[2]->id()) ? "" : "a full node leads"; });
+  die(*machines_[1]);
+  trim_topic();
+  expect_records_within(30s);
+  machines_[1]->boot();
+  EXPECT_EQ(outcome(), "");
+}
+
 TEST_F(FullDisks, ADeletionFreesADiskThatACopyHasFilled) {
   form({7, 14, 100});
   die(*machines_[0]);
