@@ -183,6 +183,10 @@ class GroupLog final : private RaftOutput {
   bool has_last_entry_of(const SnapshotMeta& checkpoint) const {
     return raft_.has_entry(checkpoint.last_index, checkpoint.last_term);
   }
+  /// From now on the replica votes as if it had its present entries, even without them. The caller syncs its directory.
+  void vouch_for_entries() {
+    lost_.raise({raft_.term_at(last_index()), last_index()}, [] {});
+  }
   /// Whether all entries and votes are durable.
   bool durable() const { return to_journal_.empty() && in_journal_.empty(); }
   /// For the log that succeeds this one. This one must be stopped and durable.

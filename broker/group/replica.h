@@ -219,6 +219,7 @@ class Replica final : private GroupLog::Events {
 
   // ---- Catching up, and closing ----
   std::optional<GroupLog::Offer> take_offer() { return log_.take_offer(); }
+  void vouch_for_entries() { log_.vouch_for_entries(); }
   /// A held replica applies nothing. After its next checkpoint the Copier may append to the partitions' logs.
   void hold(bool held) { group_.held = held; }
   /// Whether a checkpoint is being taken, runs are being written, or files of deleted partitions are being removed.

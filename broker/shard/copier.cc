@@ -95,7 +95,7 @@ bool Copier::step() {
       return true;
     case Stage::holding:
       if (replica_.entries_since_checkpoint() > 0 || replica_.changes_files()) return false;
-      stage_ = Stage::fetching;
+      if (!begins_to_shed()) stage_ = Stage::fetching;
       return true;
     case Stage::fetching:
       if (asks_) return false;
@@ -149,6 +149,11 @@ void Copier::turn_to_next_source(const Error& why) {
 
 bool Copier::is_stuck() const {
   return !abandoned_ && fails_since_ && context_.clock.steady() - *fails_since_ >= kCopyIsStuckAfter;
+}
+
+bool Copier::has_paused_for_long() const {
+  const std::chrono::seconds patience(30 + (progress_.bytes >> 22));
+  return context_.disk_exhausted && !abandoned_ && fails_since_ && context_.clock.steady() - *fails_since_ >= patience;
 }
 
 void Copier::abandon_if_it_holds(const PartitionId& partition, Offset start) {
@@ -229,6 +234,7 @@ bool Copier::copy_partition() {
   if (log_ == nullptr) {
     begin_partition(wanted);
   } else if (context_.disk_exhausted && group() != kControllerGroup) {
+    if (begins_to_shed()) return true;
     if (!fails_since_) fails_since_ = context_.clock.steady();  // so it gives way to the controller's group
     pause_until(context_.clock.steady() + kPauseWhenDiskIsFull);
   } else if (!asks_ && !answer_ && log_->end_offset() < wanted.log.end_offset) {
@@ -367,9 +373,41 @@ bool Copier::close() {
     log_info("group {} abandons its copy", group().value);
     outcome_ = Outcome::abandoned;
   } else {
-    write_checkpoint();
+    sheds_ ? shed() : write_checkpoint();
   }
   return true;
+}
+
+bool Copier::has_to_shed(const Replica& replica, const ReplicaContext& context) {
+  const GroupLog& log = replica.log();
+  // An only voter of an old configuration would lead without asking anybody.
+  if (!context.disk_exhausted || replica.group() == kControllerGroup || log.last_index() <= log.applied_index() ||
+      log.has_committed() || std::ranges::count(log.members(), ServerRole::voter, &RaftServer::role) < 2)
+    return false;
+  const auto space = context.disk.space(replica.directory());
+  return space && space->free_files >= 2 &&
+         space->free_bytes > replica.unspilled_bytes() + 2 * replica.checkpoint_bytes() + 4 * storage::kDiskBlock &&
+         std::ranges::count(context.journal.usage().oldest_pinned_by, replica.group()) > 0;
+}
+
+bool Copier::begins_to_shed() {
+  sheds_ = has_to_shed(replica_, context_);
+  if (sheds_) stage_ = Stage::closing;
+  return sheds_;
+}
+
+void Copier::shed() {
+  stage_ = Stage::writing;
+  auto own =
+      read_checkpoint(context_.disk, replica_.directory() + "/" + checkpoint_file_name(replica_.checkpoint_index()));
+  if (!own) return not_written(own.error());
+  log_info("group {} has no room for its copy, and frees the journal of its outdated entries", group().value);
+  checkpoint_ = std::move(*own);
+  deleted_.clear();
+  replica_.vouch_for_entries();
+  context_.disk.sync_dir(replica_.directory(), resume([this](const Result<void>& synced) {
+                           synced ? write_checkpoint() : not_written(synced.error());
+                         }));
 }
 
 /// The files of a partition stay if the cluster's rows still name it: a checkpoint's silence alone deletes nothing.
@@ -413,9 +451,10 @@ void Copier::rename_checkpoint(const std::string& temporary, const std::string& 
   if (auto renamed = context_.disk.rename(temporary, path); !renamed) return not_written(renamed.error());
   context_.disk.sync_dir(replica_.directory(), resume([this](const Result<void>& synced) {
                            if (!synced) return context_.failed(group(), storage::failed_sync(synced.error()), true);
-                           log_info("group {} has copied checkpoint {}", group().value,
-                                    checkpoint_.snapshot.last_index.value);
-                           outcome_ = Outcome::copied;
+                           if (!sheds_)
+                             log_info("group {} has copied checkpoint {}", group().value,
+                                      checkpoint_.snapshot.last_index.value);
+                           outcome_ = sheds_ ? Outcome::shed : Outcome::copied;
                          }));
 }
 

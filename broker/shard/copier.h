@@ -12,6 +12,9 @@
 // checkpoint. If the leader has moved on meanwhile, it offers a newer checkpoint, and the next copy takes only the rest.
 // The leader is the first source. If a source fails, the copier asks the next replica. It pauses while the disk is exhausted.
 //
+// Entries that can't be applied keep their journal files during such a pause, and the other groups would fill the journal.
+// The leader's checkpoint supersedes them. So the copier sheds them: it writes the own checkpoint again, without entries.
+//
 // The source may have purged a tombstone or an abort marker behind the end of the own log, which still has the records
 // that it stood for. Then the partition is copied from its start, as a new generation beside the old files.
 //
@@ -40,6 +43,7 @@ class Copier {
   enum class Outcome : std::uint8_t {
     copied,     ///< the replica is closed and at rest; the next one begins at the new checkpoint
     abandoned,  ///< the same, but the next one begins at the old checkpoint, with the entries behind it
+    shed,       ///< the same, but without these entries
     needless,   ///< no file was changed, and the replica goes on
   };
 
@@ -49,6 +53,9 @@ class Copier {
   Copier(const Copier&) = delete;
   Copier& operator=(const Copier&) = delete;
 
+  /// Whether a replica that needs a copy has to shed its entries, and the disk has room for that.
+  static bool has_to_shed(const Replica& replica, const ReplicaContext& context);
+
   /// Goes on as far as a turn may. Returns whether it did something.
   bool step();
   RaftGroupId group() const { return replica_.group(); }
@@ -56,6 +63,8 @@ class Copier {
   bool waits_for_checkpoint() const { return stage_ == Stage::holding; }
   /// Whether no node has given a usable answer for some seconds.
   bool is_stuck() const;
+  /// Whether it has waited for space much longer than it would take to copy the same again.
+  bool has_paused_for_long() const;
   CopyProgress progress() const { return progress_; }
   void abandon() { abandoned_ = true; }
   /// Abandons the copy if it keeps files of the partition that could go: those below `start`, or those of an earlier copy.
@@ -86,6 +95,8 @@ class Copier {
   Result<void> append(const CopyAnswer& answer);
   void next_partition(bool exists);
   bool close();
+  bool begins_to_shed();
+  void shed();
   void name_deleted_partitions();
   void write_checkpoint();
   void rename_checkpoint(const std::string& temporary, const std::string& path);
@@ -100,7 +111,7 @@ class Copier {
   std::optional<SteadyTime> fails_since_;
   Stage stage_ = Stage::applying;
   std::optional<Outcome> outcome_;
-  bool abandoned_ = false;
+  bool abandoned_ = false, sheds_ = false;
   bool waits_ = false;  ///< for the disk or the timer
   bool asks_ = false;
   SteadyTime asked_at_{0};

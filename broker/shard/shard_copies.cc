@@ -45,7 +45,7 @@ void Shard::begin_copy(Replica& replica) {
   if (!offer || draining_ || replica.stopped() || copy_progress(group) ||
       seams_.clock.steady() < copies_again_at_[group])
     return;
-  if (context_.disk_exhausted && group != kControllerGroup) return;
+  if (context_.disk_exhausted && group != kControllerGroup && !Copier::has_to_shed(replica, context_)) return;
   if (!copier) {
     const LogIndex least = is_empty && !options_.copies_older_checkpoints ? invited_at_[group] : LogIndex();
     copier = std::make_unique<Copier>(replica, context_, seams_.ask, std::move(*offer), least);
@@ -58,6 +58,11 @@ void Shard::begin_copy(Replica& replica) {
 
 bool Shard::continue_copy(std::unique_ptr<Copier>& copier) {
   const RaftGroupId group = copier->group();
+  // The leader may have compacted the records that fill the disk, and a held replica can't swap its segments.
+  if (copier->has_paused_for_long() && !replica(group)->compacted().empty()) {
+    copies_again_at_[group] = seams_.clock.steady() + kStuckCopyRests;
+    copier->abandon();
+  }
   const bool worked = copier->step() || (copier->waits_for_checkpoint() && checkpoint(group));
   const auto outcome = copier->outcome();
   if (!outcome || dead_) return worked;
@@ -67,7 +72,7 @@ bool Shard::continue_copy(std::unique_ptr<Copier>& copier) {
   ++(copied ? context_.counters.copies : context_.counters.abandoned_copies);
   const Replica::Legacy legacy = replica(group)->legacy();
   finished_checkpointer_.reset();
-  if (auto opened = open(group, copied ? nullptr : &legacy); !opened)
+  if (auto opened = open(group, outcome == Copier::Outcome::abandoned ? &legacy : nullptr); !opened)
     fatal({opened.error().code, fmt::format("opening group {} again: {}", group.value, opened.error().message)});
   return true;
 }

@@ -96,6 +96,8 @@ bool SpaceGuard::has_room_to_compact(std::uint64_t file_bytes) const {
   return space && space->free_bytes >= unspilled_->bytes() + (file_bytes <= quarter ? 2 : 5) * quarter;
 }
 
+bool SpaceGuard::has_room_to_swap() const { return has_room_for(unspilled_->bytes() + limits_.min_free_bytes / 8); }
+
 void SpaceGuard::write_refused(const std::string& why) {
   refused_until_ = clock_.steady() + 2 * kRetryAfter;
   if (full_) return;

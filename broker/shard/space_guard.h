@@ -74,6 +74,8 @@ class SpaceGuard {
   /// Whether compaction may let a new file grow to this size. A large file must not make the disk full. A small one may
   /// be written on a full disk, because that may be the only way to free it.
   bool has_room_to_compact(std::uint64_t file_bytes) const;
+  /// The same for a follower that has stopped, and so has less than that.
+  bool has_room_to_swap() const;
   Result<storage::DiskSpace> space() const { return disk_.space(directory_); }
 
  private:

@@ -49,12 +49,15 @@ void Healer::look() {
         cure = std::make_unique<PartitionCure>(site_, *replica, *replica->find(id));
   chooses_ = !cures_.empty();
   source_.look();
+  swap_.look();
   scrubber_.look();
 }
 
 bool Healer::step() {
   const std::size_t in_flight = site_.context.disk.in_flight();
   bool worked = source_.has_work() && site_.run_slice([this] { return source_.step(); }) != Progress::waits;
+  // The swap goes first, so that it has left a damaged partition before the cure begins.
+  if (swap_.has_work()) worked |= site_.run_slice([this] { return swap_.step(); }) != Progress::waits;
   if (!has_task_ && std::exchange(chooses_, false)) choose_task();
   if (has_task_) {
     worked |= work_on_task();
@@ -105,6 +108,7 @@ void Healer::forget(RaftGroupId group) {
   std::erase_if(cures_, [group](const auto& item) { return item.first.first == group; });
   marks_.erase(group);
   source_.forget(group);
+  swap_.cancel(group);
   scrubber_.forget(group);
 }
 

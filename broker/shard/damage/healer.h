@@ -1,5 +1,5 @@
 // Finds and repairs the damage of a shard's replicas, while they run. It shares the shard's time among the Scrubber, a
-// PartitionCure for each damaged partition, and the answers to other nodes' repairs.
+// PartitionCure for each damaged partition, the SegmentSwap, and the answers to other nodes' repairs.
 //
 // Invariants: one cure has a task at a time, and the cures take turns. A replica that copies or closes has no task. The
 // scrubber rests during a task. Owner: Shard, whose turn calls step(). Thread safety: the shard's thread.
@@ -14,6 +14,7 @@
 #include "broker/shard/damage/damage_marks.h"
 #include "broker/shard/damage/repair_source.h"
 #include "broker/shard/damage/scrubber.h"
+#include "broker/shard/damage/segment_swap.h"
 
 namespace sluice::broker {
 
@@ -28,7 +29,9 @@ class Healer {
   void look();
   /// Reads the marks of new replicas, and writes those of new damage.
   void keep_marks();
-  bool has_work() const { return has_task_ || chooses_ || source_.has_work() || scrubber_.has_work(); }
+  bool has_work() const {
+    return has_task_ || chooses_ || source_.has_work() || scrubber_.has_work() || swap_.has_work();
+  }
   /// Works for a slice, unless the journal comes first. Returns whether it did something.
   bool step();
   /// Call it before a replica is destroyed.
@@ -50,6 +53,7 @@ class Healer {
   DamageSite site_;
   Scrubber scrubber_;
   RepairSource source_{site_};
+  SegmentSwap swap_{site_};
   std::map<RaftGroupId, DamageMarks> marks_;
   std::map<Key, std::unique_ptr<PartitionCure>> cures_;
   Key last_;  ///< its cure has the task, or had the last one

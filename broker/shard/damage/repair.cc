@@ -33,6 +33,11 @@ Repair::Repair(DamageSite& site, Replica& replica, Partition& partition, const s
   begin_at(damaged.state.base);
 }
 
+void Repair::prefer(NodeId source) {
+  preferred_ = source;
+  steps_.has_room = [this](std::uint64_t) { return site_.space.has_room_to_swap(); };
+}
+
 void Repair::begin_at(Offset offset) {
   at_ = std::max(offset, log_.start_offset());
   least_purged_ = at_ > log_.start_offset() ? log_.purged_below() : Offset(INT64_MAX);
@@ -48,7 +53,8 @@ Result<Progress> Repair::step() {
     if (auto drained = writer_->drain(); drained != Progress::done) return drained;
     if (at_ == old_.next) return end_segment();
   }
-  if (!search_.is_under_way()) search_.begin({at_, old_.next, most_purged(), first_source_});
+  if (!search_.is_under_way())
+    search_.begin({at_, old_.next, most_purged(), first_source_ != NodeId() ? first_source_ : preferred_});
   if (auto searched = search_.step(); searched != Progress::done) return searched;
   return take(search_.outcome()).map([] { return Progress::worked; });
 }
@@ -74,12 +80,14 @@ Result<Progress> Repair::end_segment() {
   written_.push_back({writer_->state(), at_});
   writer_.reset();
   if (at_ < damaged_end_ || log_.purged_below() > most_purged()) return begin_segment();
+  if (preferred_ != NodeId() && !frees_space()) return fail(Errc::not_found, "the source has no smaller segment");
   replace_segments();
   return Progress::done;
 }
 
 Result<void> Repair::take(const BatchSearch::Outcome& found) {
   const Offset from = at_, purged = found.batches.empty() ? log_.purged_below() : found.purged_below;
+  if (preferred_ != NodeId() && found.purger == preferred_) return begin_again_with(found.purger);
   if (found.batches.empty()) {
     if (found.purger != NodeId()) return begin_again_with(found.purger);
     if (auto filled = give_up(found); !filled) return filled;
@@ -146,13 +154,22 @@ void Repair::fill(Offset to) {
   }
 }
 
+bool Repair::frees_space() const {
+  std::uint64_t before = 0, after = 0;
+  for (const storage::StoredSegment& segment : written_) {
+    if (const auto old = log_.segment_at(segment.next.plus(-1))) before += old->state.size_bytes;
+    after += segment.state.size_bytes;
+  }
+  return after < before;
+}
+
 /// The new segments may have records that the own passes had removed. So compaction begins anew.
 void Repair::replace_segments() {
   log_.set_compaction(
       {.purged_below = log_.purged_below() > at_ ? log_.purged_below() : purged_below_,
        .filled_below = std::max({filled_below_, log_.compaction().filled_below, log_.compaction().clean_end})});
   for (const storage::StoredSegment& segment : std::exchange(written_, {})) log_.replace(segment.state, segment.next);
-  site_.stats.repaired_bytes += search_.fetched_bytes();
+  if (preferred_ == NodeId()) site_.stats.repaired_bytes += search_.fetched_bytes();
   site_.stats.trimmed_offsets += trimmed_offsets_;
 }
 

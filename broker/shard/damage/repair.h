@@ -28,6 +28,9 @@ class Repair {
   Repair(const Repair&) = delete;
   Repair& operator=(const Repair&) = delete;
 
+  /// Takes the batches of `source` in place of sound ones. The repair then fails with not_found unless it frees space.
+  /// Call this before the first step.
+  void prefer(NodeId source);
   /// `done`: the log has the new segments. Errors: not_found (no replica has an offset), against_policy, those of the
   /// disk and of BatchSearch::step().
   Result<storage::Progress> step();
@@ -47,16 +50,17 @@ class Repair {
   storage::SegmentWriter& writer_from(Offset base);
   void add(SharedBytes batch);
   void fill(Offset to);
+  bool frees_space() const;
   void replace_segments();
 
   DamageSite& site_;
   const PartitionState& state_;
   storage::PartitionLog& log_;
-  const storage::PassContext steps_;
+  storage::PassContext steps_;
   const Offset damaged_end_;
   const std::vector<LostOffsets> given_up_;
   BatchSearch search_;
-  NodeId first_source_;
+  NodeId first_source_, preferred_;
 
   storage::Awaited<std::uint32_t> new_generation_;
   std::uint32_t generation_ = 0;

@@ -1,0 +1,90 @@
+#include "broker/shard/damage/segment_swap.h"
+
+#include <algorithm>
+
+#include "broker/shard/damage/repair.h"
+
+namespace sluice::broker {
+namespace {
+
+/// An abandoned copy frees some space only until it begins again.
+constexpr Nanos kSwapsOutlastLackFor = std::chrono::seconds(15);
+constexpr std::uint64_t kFutileSwapBytesASecond = 4U << 20;
+
+/// The journal may still have runs for the segments of a replica that recovers.
+bool may_swap(const Replica& replica, const PartitionId& partition) {
+  return !replica.stopped() && !replica.held() && !replica.recovering() && replica.log().is_behind() &&
+         replica.log().leader() != NodeId() && replica.compacted().contains(partition) &&
+         !replica.damaged_partitions().contains(partition);
+}
+
+}  // namespace
+
+SegmentSwap::SegmentSwap(DamageSite& site) : site_(site) {}
+SegmentSwap::~SegmentSwap() = default;
+
+void SegmentSwap::look() {
+  const SteadyTime now = site_.context.clock.steady();
+  if (site_.context.disk_exhausted) wanted_until_ = now + kSwapsOutlastLackFor;
+  if (repair_ || now >= wanted_until_ || now < rests_until_) return;
+  auto next = first_after(last_);
+  if (!next) next = first_after(std::nullopt);
+  if (next && site_.context.observer.allows_repairs()) begin_at(*next);
+}
+
+std::optional<SegmentSwap::Place> SegmentSwap::first_after(const std::optional<Place>& place) const {
+  std::optional<Place> first;
+  for (const auto& replica : site_.replicas)
+    for (const PartitionId& id : replica->compacted()) {
+      if (!may_swap(*replica, id)) continue;
+      for (const auto& segment : replica->find(id)->log->segments()) {
+        const Place its{replica->group(), id, segment.next.plus(-1)};
+        if (segment.size_bytes > storage::kDiskBlock && (!place || *place < its) && (!first || its < *first))
+          first = its;
+      }
+    }
+  return first;
+}
+
+void SegmentSwap::begin_at(const Place& place) {
+  last_ = place;
+  const auto& [group, id, offset] = place;
+  Replica& replica = *site_.replica(group);
+  Partition& partition = *replica.find(id);
+  if (partition.log->sealed_end() <= offset) replica.roll_log(partition);
+  const auto segment = partition.log->segment_at(offset);
+  if (!segment || segment->next > partition.log->sealed_end()) return;
+  partition.repairing = true;
+  repair_ = std::make_unique<Repair>(site_, replica, partition, *segment, std::vector<LostOffsets>());
+  repair_->prefer(replica.log().leader());
+}
+
+storage::Progress SegmentSwap::step() {
+  const auto [group, id, offset] = last_;
+  Replica& replica = *site_.replica(group);
+  if (may_swap(replica, id)) {
+    const auto progress = repair_->step();
+    if (progress && *progress != storage::Progress::done) return *progress;
+    if (progress) {
+      replica.count_log(*replica.find(id));
+      replica.renew_checkpoint();
+    } else {
+      rests_until_ = site_.context.clock.steady() + std::chrono::seconds(repair_->bytes() / kFutileSwapBytesASecond);
+    }
+  }
+  cancel(group);
+  return storage::Progress::done;
+}
+
+void SegmentSwap::cancel(RaftGroupId group) {
+  if (!repair_ || group != std::get<RaftGroupId>(last_)) return;
+  Replica& replica = *site_.replica(group);
+  // The next replica removes the files of a closed one.
+  if (Partition* const partition = replica.stopped() ? nullptr : replica.find(std::get<PartitionId>(last_))) {
+    repair_->abandon();
+    partition->repairing = false;
+  }
+  repair_.reset();
+}
+
+}  // namespace sluice::broker
