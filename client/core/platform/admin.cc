@@ -378,15 +378,15 @@ Pending<std::chrono::nanoseconds> Admin::ping(Timeout timeout) const {
   if (!impl_) return kNoAdmin;
   auto pending = impl_->core->pending<std::chrono::nanoseconds>();
   impl_->core->post([core = impl_->core, timeout, done = pending.finisher()] {
-    core->cluster.connect(NodeId(0), core->deadline(timeout), [core, timeout, done](Result<ConnectionPtr> connection) {
+    const SteadyTime deadline = core->deadline(timeout);
+    core->cluster.connect(NodeId(0), deadline, [core, deadline, done](Result<ConnectionPtr> connection) {
       if (!connection) return done(connection.error());
       const auto before = core->runtime->clock().steady();
-      (*connection)
-          ->ask(FrameKind::ping, pb::Ping(), {}, core->deadline(timeout),
-                [core, before, done](Result<native::Frame> pong) {
-                  if (!pong) return done(pong.error());
-                  done(core->runtime->clock().steady() - before);
-                });
+      core->cluster.ask(FrameKind::ping, std::make_shared<pb::Ping>(), true, deadline,
+                        [core, before, done](Result<native::Frame> pong) {
+                          if (!pong) return done(pong.error());
+                          done(core->runtime->clock().steady() - before);
+                        });
     });
   });
   return pending;

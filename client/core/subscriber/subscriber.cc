@@ -23,6 +23,11 @@ std::optional<Error> optional_error(const pb::Error& told) {
   return to_public(told);
 }
 
+/// A new topic with the same name may have fewer partitions. The old topic lacks one only at a node that lags.
+bool may_have_partition(const pb::TopicLayout& topic, const TopicId& known, std::int32_t partition) {
+  return partition < topic.partitions_size() || topic.topic_id() == native::topic_id_bytes(known);
+}
+
 }  // namespace
 
 void Subscriber::Impl::start(SteadyTime deadline, UniqueFunction<void(Result<void>)> done) {
@@ -344,31 +349,33 @@ void Subscriber::Impl::refused(const Error& error, const std::string& denied_top
     // Topics were deleted while the connection was lost. The subscription continues with the other topics.
     auto layout = std::make_shared<pb::Layout>();
     layout->set_all(true);
-    core->cluster.ask(FrameKind::layout, layout, true, core->deadline({}),
-                      [self = shared_from_this(), error](Result<Frame> answer) {
-                        pb::LayoutReply reply;
-                        if (!answer || !parse_header(*answer, reply)) return self->reopen(kMostPause);
-                        std::set<std::string> there;
-                        for (const auto& topic : reply.topics()) there.insert(topic.name());
-                        std::vector<TopicPartition> gone;
-                        {
-                          const MutexLock lock(self->inbox_.mutex);
-                          std::erase_if(self->inbox_.by_name, [&](const auto& entry) {
-                            if (there.contains(entry.first.first)) return false;
-                            gone.push_back(entry.second->name);
-                            return true;
-                          });
-                        }
-                        for (const std::string& text : self->options.topics)
-                          if (TopicPattern::parse(text)->is_literal() && !there.contains(text))
-                            self->deleted_.insert(text);
-                        std::erase_if(self->options.partitions,
-                                      [&](const PartitionStart& one) { return !there.contains(one.partition.topic); });
-                        for (const TopicPartition& name : gone)
-                          self->notice({.kind = SubscriptionNotice::Kind::gone, .partition = name, .why = error});
-                        if (self->options.topics.empty() && self->options.partitions.empty()) return self->end(error);
-                        self->reopen(kLeastPause);
-                      });
+    core->cluster.ask(
+        FrameKind::layout, layout, true, core->deadline({}), [self = shared_from_this(), error](Result<Frame> answer) {
+          pb::LayoutReply reply;
+          if (!answer || !parse_header(*answer, reply)) return self->reopen(kMostPause);
+          std::map<std::string, const pb::TopicLayout*> there;
+          for (const auto& topic : reply.topics()) there[topic.name()] = &topic;
+          std::vector<TopicPartition> gone;
+          {
+            const MutexLock lock(self->inbox_.mutex);
+            std::erase_if(self->inbox_.by_name, [&](const auto& entry) {
+              const auto topic = there.find(entry.first.first);
+              if (topic != there.end() && may_have_partition(*topic->second, entry.second->id, entry.first.second))
+                return false;
+              gone.push_back(entry.second->name);
+              return true;
+            });
+          }
+          for (const std::string& text : self->options.topics)
+            if (TopicPattern::parse(text)->is_literal() && !there.contains(text)) self->deleted_.insert(text);
+          std::erase_if(self->options.partitions, [&](const PartitionStart& one) {
+            return !there.contains(one.partition.topic) || std::ranges::count(gone, one.partition) > 0;
+          });
+          for (const TopicPartition& name : gone)
+            self->notice({.kind = SubscriptionNotice::Kind::gone, .partition = name, .why = error});
+          if (self->options.topics.empty() && self->options.partitions.empty()) return self->end(error);
+          self->reopen(kLeastPause);
+        });
     return;
   }
   pause_ = std::clamp(2 * pause_, kLeastPause, kMostPause);

@@ -189,5 +189,36 @@ TEST_F(ClientOutages, AMemberOutlivesTheRefusalOfItsFirstPartition) {
   EXPECT_TRUE(member && !member->failure());
 }
 
+TEST_F(ClientOutages, APingOutlivesItsConnection) {
+  add_nodes(1);
+  ASSERT_TRUE(outcome_of(admin().ping()));
+  machines_.front().die(false);
+  const auto pong = admin().ping(60s);
+  machines_.front().boot();
+  EXPECT_TRUE(outcome_of(pong));
+}
+
+TEST_F(ClientOutages, ReadersFindASmallerTopicThatReplacedTheirsDuringAnOutage) {
+  add_nodes(1);
+  create("t", 3);
+  const Process& process = add_process();
+  const auto subscribe = [&](const std::string& group) {
+    return *outcome_of(process.client.subscribe({.topics = {"t"}, .from = Position::start(), .group = group}));
+  };
+  const std::vector<Subscriber> readers{subscribe(""), subscribe("g")};
+  run_for(1s);
+  scheduler_.pause(process.owner(), scheduler_.now() + 10s);
+  machines_.front().die(false);
+  machines_.front().boot();
+  run_for(3s);
+  ASSERT_TRUE(outcome_of(admin().delete_topic("t")));
+  create("t", 1);
+  publish("t", 0);
+  for (const Subscriber& reader : readers) {
+    const auto batch = outcome_of(reader.next(60s));
+    EXPECT_TRUE(batch && batch->size() == 1);
+  }
+}
+
 }  // namespace
 }  // namespace sluice::client::sim
