@@ -187,6 +187,26 @@ TEST_F(WorkLimits, WorkersDoNotUseUpTheRestOfAFullDisk) {
   EXPECT_EQ(figures().done_total(), 300U);
 }
 
+TEST_F(WorkLimits, WorkersLeaveSomeOfTheReserveAndGoOnWithRoom) {
+  reserve_bytes = 512U << 10;
+  begin();
+  publish(1000);
+  TestWorker& one = worker();
+  int done = 0;
+  for (; !take(one, {1}).empty(); ++done) {
+    ASSERT_EQ(settle(one, done), "ok");
+    store.set_capacity(store.used_bytes());  // another program takes each free block
+    run(30ms);
+  }
+  ASSERT_LT(done, 1000);
+  EXPECT_GE(files("/reserve-").size(), 4U);
+  const int calls = one.calls;
+  store.set_capacity(1U << 30);
+  run(5s);
+  EXPECT_GT(one.calls, calls);
+  EXPECT_EQ(take(one, {1}), std::to_string(done));
+}
+
 /// A review would wake the job, whose time has come by a jump of the clock.
 TEST_F(WorkLimits, AnAttachReviewsNoOtherQueue) {
   begin();

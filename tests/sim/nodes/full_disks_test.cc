@@ -49,11 +49,11 @@ class FullDisks : public sluice::sim::SeededSimulation, protected ScaleCluster {
     return nullptr;
   }
   /// Returns "ok" or the name of the error.
-  std::string produce(const std::string& topic) {
+  std::string produce(const std::string& topic, const std::string& key = "key", std::size_t bytes = 50'000) {
     ShardServices* const api = leader_of_topic(topic);
     if (api == nullptr) return "no leader";
     BatchBuilder builder({});
-    builder.add(true_time().count(), std::nullopt, as_bytes(std::string(50'000, 'c')));
+    builder.add(true_time().count(), as_bytes(key), as_bytes(std::string(bytes, 'c')));
     const auto answer = std::make_shared<std::string>();
     api->produce(Users::caller(),
                  {Acks::all, 1s, {{{topic, {}}, PartitionIndex(0), SharedBytes::take(builder.build())}}},
@@ -62,6 +62,10 @@ class FullDisks : public sluice::sim::SeededSimulation, protected ScaleCluster {
                  });
     run_to_event(2s, [&] { return !answer->empty(); });
     return *answer;
+  }
+  void put_keys(const std::string& topic, int keys, std::size_t bytes) {
+    for (int key = 0; key < keys; ++key)
+      run_until(10s, [&] { return produce(topic, std::to_string(key), bytes) == "ok" ? "" : "no record is taken"; });
   }
   /// Produces until the refusals last.
   void fill() {
@@ -153,6 +157,39 @@ TEST_F(FullDisks, ADeletionFreesADiskThatACopyHasFilled) {
   run_for(2s);
   delete_topic();
   expect_records_within(10s);
+  EXPECT_EQ(outcome(), "");
+}
+
+TEST_F(FullDisks, AFollowerWithoutRoomForItsCopyKeepsNoEntries) {
+  form({7, 100, 100});
+  put_keys("clicks", 3, 100);
+  die(*machines_[0]);
+  put_keys("clicks", 200, 50'000);
+  // New leaders do not know which entries the first node has, so they can't tell it that these are committed.
+  die(*machines_[1]);
+  die(*machines_[2]);
+  for (const auto& machine : machines_) machine->boot();
+  await([this] {
+    NodeLife* const node = machines_[0]->life();
+    if (!machines_[0]->serves() || !node->shard(0).disk_full()) return "it has room";
+    const Replica& replica = *node->shard(0).replica(node->api(0).cluster().find("clicks")->partitions[0].group);
+    return replica.log().last_index() == replica.checkpoint_index() ? "" : "entries keep their journal files";
+  });
+  delete_topic();
+  EXPECT_EQ(outcome(), "");
+}
+
+TEST_F(FullDisks, CompactionFreesAFollowerThatHasStopped) {
+  form({7, 100, 100});
+  insist("creating a compacted topic", [](ShardServices& api, const Done& done) {
+    CreateTopicRequest topic{"keys", 1, -1, {}, {}};
+    topic.settings.emplace_back("cleanup.policy", "compact");
+    topic.settings.emplace_back("max.compaction.lag.ms", "1000");
+    api.topics().create_topics(Users::caller(), {topic}, 1s, tell_first<CreateTopicResult>(done, Errc::topic_exists));
+  });
+  put_keys("keys", 200, 50'000);
+  await([this] { return machines_[0]->life()->shard(0).disk_full() ? "" : "it has room"; });
+  put_keys("keys", 200, 1);
   EXPECT_EQ(outcome(), "");
 }
 
