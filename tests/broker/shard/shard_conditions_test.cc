@@ -39,7 +39,8 @@ class ShardConditions : public testing::TestWithParam<bool> {
                          .header = *parse_batch_header(batch),
                          .batch = batch,
                          .done = note,
-                         .unchanged_since = since});
+                         .unchanged_since = since,
+                         .most_partitions = most_partitions_});
   }
   /// In the order in which they came.
   std::string answers() {
@@ -49,6 +50,7 @@ class ShardConditions : public testing::TestWithParam<bool> {
 
   std::string answers_;
   int waiting_ = 0;
+  std::uint32_t most_partitions_ = 1;
   ShardMachine m_;
 };
 INSTANTIATE_TEST_SUITE_P(Direct, ShardConditions, testing::Bool());
@@ -60,6 +62,19 @@ TEST_P(ShardConditions, AConflictWaitsUntilItsCauseIsApplied) {
   send("c", Offset(0));
   EXPECT_EQ(answers(), "0 1 conflict 2 ");
   EXPECT_EQ(m_.shard().report().counters.conditional_batches, 2U);
+}
+
+TEST_P(ShardConditions, NoBatchThatAssumesFewerPartitionsFollowsAGrowth) {
+  TopicSettings settings;
+  settings.grown_to = 2;
+  m_.replica().submit(AlterPartitionCommand{ShardMachine::partition(), settings}, [](const Result<std::uint64_t>&) {});
+  send("a", Offset(0));
+  send("b", std::nullopt);
+  EXPECT_EQ(answers(), "conflict 0 ");
+  send("a", Offset(1));
+  most_partitions_ = 2;
+  send("a", Offset(1));
+  EXPECT_EQ(answers(), "conflict 1 ");
 }
 
 TEST_P(ShardConditions, AConflictIsLostWithItsCause) {

@@ -189,6 +189,23 @@ TEST_F(ClientOutages, AMemberOutlivesTheRefusalOfItsFirstPartition) {
   EXPECT_TRUE(member && !member->failure());
 }
 
+TEST_F(ClientOutages, LargeRequestsAndRepliesWaitForAProgramThatPauses) {
+  add_nodes(1);
+  const Process &server = add_process(), &caller = add_process();
+  const auto responder = outcome_of(server.client.serve(
+      {.subject = "echo", .max_in_flight = 120}, [](const sluice::Invocation& call) { call.reply(call.body()); }));
+  ASSERT_TRUE(responder && outcome_of(caller.client.admin().ping()));
+  scheduler_.pause(server.owner(), scheduler_.now() + 600ms);
+  std::vector<Pending<sluice::Reply>> replies(120);
+  for (auto& reply : replies) reply = caller.client.request({.subject = "echo", .body = std::string(120'000, 'b')});
+  run_for(500ms);
+  scheduler_.pause(caller.owner(), scheduler_.now() + 600ms);
+  for (const auto& pending : replies) {
+    const auto reply = outcome_of(pending);
+    EXPECT_TRUE(reply) << reply.error().text();
+  }
+}
+
 TEST_F(ClientOutages, APingOutlivesItsConnection) {
   add_nodes(1);
   ASSERT_TRUE(outcome_of(admin().ping()));
