@@ -88,7 +88,7 @@ std::optional<Problem> loss_of_group(const GroupFigures& group, const Figures& f
   return Problem{
       "group_missed_records",
       Problem::Severity::warning,
-      fmt::format("the consumer group '{}' has missed {}, because retention or a trim deleted them first. "
+      fmt::format("the consumer group '{}' has missed up to {}, because retention or a trim deleted them first. "
                   "Partition {} of {} starts at {}, and the group is at {}",
                   phrase::shortened(group.id), phrase::count(missed, "record"), first->partition, first->topic,
                   phrase::number(first->start), phrase::number(first->position)),

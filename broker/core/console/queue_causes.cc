@@ -103,10 +103,10 @@ struct QueueCauseList {
          fmt::format("{} lost, because retention, compaction or a trim deleted the records first. The latest loss was "
                      "{} ago, at {}.",
                      sum_is(jobs.lost_total), phrase::duration(jobs.last_lost->age_ms), jobs.last_lost->id),
-         "Publish these jobs again, unless they were meant to expire. " +
-             (queue.rules.keep
-                  ? "Raise the topic's retention.bytes or add workers, and trim only finished jobs."
-                  : command("set", "keep=true") + " makes retention.ms and compaction wait for unread jobs."),
+         "Publish these jobs again, unless they were meant to expire or their transaction was aborted. Trim only "
+         "finished jobs, and add workers if retention.bytes overtakes them." +
+             (queue.rules.keep ? ""
+                               : " Only retention.ms and compaction wait after " + command("set", "keep=true") + "."),
          {},
          is_new});
   }
