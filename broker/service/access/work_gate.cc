@@ -1,7 +1,7 @@
 #include "broker/service/access/work_gate.h"
 
 #include <algorithm>
-#include <set>
+#include <map>
 #include <utility>
 
 #include "broker/api/queue_api.h"
@@ -21,8 +21,8 @@ class WorkerRights {
   }
 
   void set_partitions(const std::vector<PartitionId>& partitions) {
-    topics_.clear();
-    for (const PartitionId& partition : partitions) topics_.insert(partition.topic);
+    auto before = std::exchange(topics_, {});
+    for (const PartitionId& partition : partitions) topics_[partition.topic] = before[partition.topic];
     checked_at_.reset();
   }
   /// The first denial stays. The check costs nothing while rules and topics are the same.
@@ -30,12 +30,18 @@ class WorkerRights {
     const Versions now(context_.auth.changes(), context_.view.topics_revision());
     if (denial_ || std::exchange(checked_at_, now) == now) return denial_;
     denial_ = Sieve(context_, *caller_).check({Resource::group, Operation::read}, queue_);
-    for (const TopicId& topic : topics_) check(topic);
+    for (const auto& [topic, was_allowed] : topics_) check(topic);
     return denial_;
   }
-  void check(const TopicId& topic) {
-    if (!denial_ && context_.view.find(topic) != nullptr)
-      denial_ = Sieve(context_, *caller_).check(Operation::read, {{}, topic});
+  /// A denial by id hides the topic's name, but a worker that was allowed to read the topic may know that.
+  void check(const TopicId& id) {
+    const TopicInfo* const topic = denial_ ? nullptr : context_.view.find(id);
+    if (topic == nullptr) return;
+    const auto own = topics_.find(id);
+    Sieve sieve(context_, *caller_);
+    denial_ = own != topics_.end() && own->second ? sieve.check(Right{Resource::topic, Operation::read}, topic->name)
+                                                  : sieve.check(Operation::read, {{}, id});
+    if (!denial_ && own != topics_.end()) own->second = true;
   }
   void count(const TakenJobs& taken) const {
     std::size_t bytes = 0;
@@ -50,7 +56,7 @@ class WorkerRights {
   ServiceContext& context_;
   const CallerPtr caller_;
   const std::string queue_;
-  std::set<TopicId> topics_;
+  std::map<TopicId, bool> topics_;  ///< true: it has passed a check
   std::optional<Versions> checked_at_;
   std::optional<Error> denial_;
 };

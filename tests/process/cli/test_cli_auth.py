@@ -373,6 +373,15 @@ class Rights(AuthTest):
         self.auth("forget web --consume a")
         self.assertEqual(process.wait(LIMIT_S), UNAUTHORIZED)
 
+    def test_a_worker_is_told_which_right_it_has_lost(self):
+        self.topic("a")
+        self.ok("produce", "a", given=b"1\n")
+        self.ok("queue", "create", "q", "--topic", "a")
+        process = self.start("work", "a", "--queue", "q", "--", "echo", "ran", SLUICE_BROKER=self.add("web --consume a --group q"))
+        self.assertEqual(process.stdout.readline(), b"ran\n")
+        self.auth("deny web --own a")
+        self.assertIn(b"on topic 'a'", process.communicate(timeout=LIMIT_S)[1])
+
     def test_a_watch_ends_when_its_right_goes(self):
         line = self.add("web --configure orders --call orders --serve orders")
         self.ok("config", "set", "size=1", "--service", "orders")
