@@ -166,8 +166,6 @@ void Topic::trim() {
 }
 
 void Topic::add_partition() {
-  // A known fault: after a purge in a key's new partition, new views show the value from its old one again.
-  if (purges_tombstones_) return change_settings();
   scene_.count("added partitions", name);
   ++partitions_;
   (void)scene_.insist(
