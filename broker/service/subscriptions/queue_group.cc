@@ -88,7 +88,8 @@ void QueueGroups::Group::remove(const MemberKey& key, bool by_itself, const std:
     claimed.remove(one.range);
   }
   if (member.id != 0 && !by_itself) {
-    if (absent_.size() >= kMostAbsent) absent_.erase(absent_.begin());
+    if (absent_.size() >= kMostAbsent)
+      absent_.erase(std::ranges::min_element(absent_, {}, [](const auto& one) { return one.second.since; }));
     absent_[member.id] = {all_.context_.clock.steady(), std::move(member.claimed)};
   }
   if (members_.empty()) close_open_batch();
