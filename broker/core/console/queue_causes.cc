@@ -196,7 +196,7 @@ struct QueueCauseList {
            command("set", "running=NUMBER") + " raises the limit."});
     else if (jobs.blocker)
       add({"blocked", false, fmt::format("{} blocked by per_key. {}", sum_is(jobs.blocked), blocker_text()),
-           blocker_advice(), jobs.blocker->id});
+           blocker_advice(), jobs.blocker->id, jobs.blocker->attempts > kFailuresOfOneJob});
   }
 
   void long_run() {

@@ -20,8 +20,9 @@ std::vector<Problem> problems_of_queues(const Figures& figures, const Access& ri
     for (const QueueCause& cause : causes_of(queue, jobs)) {
       const bool loses_jobs = cause.code == "lost" || cause.code == "unreadable" || cause.code == "topic_recreated";
       if (!cause.is_problem || (queue.muted && !loses_jobs)) continue;
-      // The other jobs move beside these three.
-      const bool is_fault = cause.code != "dead" && cause.code != "long_running" && cause.code != "retention";
+      // The other jobs move beside these four.
+      const bool is_fault =
+          cause.code != "dead" && cause.code != "long_running" && cause.code != "retention" && cause.code != "blocked";
       gravest.emplace(std::pair(is_fault, jobs.unfinished()),
                       Problem{"queue_" + cause.code, is_fault ? warning : notice,
                               fmt::format("queue '{}': {}", phrase::shortened(queue.name), phrase::clause(cause.text)),

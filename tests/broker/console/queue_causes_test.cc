@@ -141,6 +141,8 @@ TEST_F(QueueCauses, ALimitNamesTheJobThatBlocksMost) {
   led().set_blocked_by_it(99'999);
   set(led().mutable_blocker(), 0);
   EXPECT_EQ(codes(), "blocked ");
+  set(led().mutable_blocker(), 0, 11);
+  EXPECT_EQ(codes(), "blocked queue_blocked ");
   led().set_at_open_limit(true);
   EXPECT_EQ(codes(), "limit! queue_limit! ");
   EXPECT_TRUE(text().ends_with("Job mail/1/17 is ready, and blocks 99,999 jobs of its key.")) << text();

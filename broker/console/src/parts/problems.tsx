@@ -21,6 +21,7 @@ const TITLES: Record<string, string> = {
   lag_grows: "groups fall further behind",
   node_replaced: "nodes are down, and were replaced",
   nodes_down: "nodes are down",
+  queue_blocked: "queues have a failing job that blocks its key",
   queue_dead: "queues have new dead jobs",
   queue_failing: "queues have only failed attempts",
   queue_limit: "queues have stopped reading",
