@@ -54,7 +54,8 @@ void find_job_records(JobBytes& bytes, const std::vector<HeldJobPtr>& jobs) {
 std::string HeldJob::id() const { return fmt::format("{}/{}/{}", record.topic, record.partition, record.offset); }
 
 std::string HeldJob::unique_id() const {
-  return epoch.value < kLeastRecoveredEpoch ? id() : fmt::format("{}@{}", id(), epoch.value);
+  const std::string recovery = epoch.value < kLeastRecoveredEpoch ? "" : fmt::format("@{}", epoch.value);
+  return fmt::format("{}/{}/{}{}", partition.topic.hex(), record.partition, record.offset, recovery);
 }
 
 Nanos HeldJob::time_left(SteadyTime now) {

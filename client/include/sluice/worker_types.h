@@ -46,8 +46,8 @@ class Job {
   const sluice::Record& record() const;
   /// `TOPIC/PARTITION/OFFSET`. It is the same in each attempt.
   std::string id() const;
-  /// The id by which to recognise a repeat. `sluiced recover` gives new records the offsets of lost ones, so this is
-  /// `TOPIC/PARTITION/OFFSET@EPOCH` for records from after a recovery. For all others it equals id().
+  /// The id by which to recognise a repeat. It is `TOPIC_ID/PARTITION/OFFSET`, because a name can get a new topic.
+  /// Records from after `sluiced recover` add `@EPOCH`, because they have the offsets of lost ones.
   std::string unique_id() const;
   /// The number of this attempt, from 1.
   std::uint32_t attempt() const;

@@ -25,6 +25,16 @@ class Programs(QueueTest):
         again = self.drain("cat")
         self.assertEqual((again.out, "created" in again.err, self.counts()), (b"", False, {"done": 60}))
 
+    def test_a_topic_that_is_created_again_has_other_unique_ids(self):
+        def ids():
+            self.ok("produce", "mail", "job", "--create")
+            return self.drain("echo $SLUICE_JOB $SLUICE_UNIQUE_ID").out.split()
+        old = ids()
+        self.ok("topic", "delete", "mail", "--yes")
+        new = ids()
+        self.assertEqual(old[0], new[0])
+        self.assertNotEqual(old[1], new[1])
+
     def test_a_topic_that_appears_while_no_worker_runs_joins_from_its_start(self):
         self.ok("produce", "mail.old", "old", "--create")
         refused = self.run_cli("queue", "create", "mailer", "--topic", "mail.*")

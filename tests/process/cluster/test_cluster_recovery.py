@@ -190,12 +190,13 @@ class OldCopy(NodesTest):
         node.terminate()
         copy = copy_data(node)
         node.start()
-        self.assertEqual(ids(), ["t/0/0 t/0/0", "t/0/1 t/0/1"])
+        kept, lost = ids()
+        self.assertRegex(lost, r"^t/0/1 \w{32}/0/1$")
         node.kill()
         return_to(node, copy)
         self.assertIn("can come again", recover(node, "--yes")[1])
         node.start()
-        self.assertEqual(ids(), ["t/0/0 t/0/0", f"t/0/1 t/0/1@{epoch(node)}"])
+        self.assertEqual(ids(), [kept, f"{lost}@{epoch(node)}"])
 
     def test_running_clients_go_on_and_skip_no_new_record(self):
         node = self.machine()
