@@ -93,6 +93,7 @@ std::string encode_topic_row(const TopicInfo& topic) {
   row.set_altering(topic.altering);
   for (const Offset offset : topic.first_offsets) row.add_first_offsets(offset.value);
   row.set_after_queues(topic.after_queues);
+  row.set_after_epoch(topic.after_epoch);
   return serialized(row);
 }
 
@@ -128,6 +129,7 @@ Result<TopicInfo> decode_topic_row(std::string_view name, std::string_view value
   if (auto ok = load_placements(row->growing(), topic.growing); !ok) return broken(ok.error().message);
   topic.altering = row->altering();
   topic.after_queues = row->after_queues();
+  topic.after_epoch = row->after_epoch();
   if (topic.phase != TopicPhase::live && (!topic.growing.empty() || topic.altering))
     return broken("a topic that is not live changes");
   if (row->first_offsets_size() != 0 &&

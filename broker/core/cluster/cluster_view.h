@@ -65,6 +65,7 @@ struct TopicInfo {
   std::vector<Offset> first_offsets;           ///< of a topic being created: where `partitions` begin; empty: all at 0
   std::uint64_t revision = 0;                  ///< of its row; not encoded
   std::uint64_t after_queues = 0;              ///< QueueView::newest_revision() when the topic was created
+  std::int64_t after_epoch = 0;  ///< its leader epochs are higher, and those of earlier topics with its name are not
   friend bool operator==(const TopicInfo&, const TopicInfo&) = default;
 };
 std::string topic_row_key(std::string_view name);

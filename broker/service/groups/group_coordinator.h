@@ -87,7 +87,7 @@ class GroupCoordinator final : private GroupHost {
   /// The queues whose names belong here.
   ShareGroups& shares() { return *shares_; }
 
-  /// The topic gets `count` more partitions. Each group with positions in the topic gets position 0 in them. Otherwise a
+  /// The topic gets `count` more partitions. Each group that reads it or has positions there gets position 0 in them. Otherwise a
   /// consumer that begins at the end would skip the records that arrive before it sees the partitions.
   void start_new_partitions(const std::string& topic, std::size_t first, std::size_t count);
   /// Deletes positions that have expired, and groups without members and positions. A few at a time; returns whether

@@ -2,6 +2,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "broker/core/groups/missed_records.h"
@@ -76,8 +77,14 @@ void GroupCoordinator::start_new_partitions(const std::string& topic, std::size_
   const std::size_t most = shard_.options.most_offsets / shard_.context.shard_count;
   const std::size_t room = (most - std::min(most, shard_.offsets())) / shard_.records.size();
   std::vector<CoordinatorRow> rows;
-  for (const std::string& group : groups_with_offsets()) {
-    if (records_->for_each(offset_prefix(group, topic), "", is_old)) continue;
+  std::set<std::string> readers;
+  for (const std::string& group : groups_with_offsets())
+    if (!records_->for_each(offset_prefix(group, topic), "", is_old)) readers.insert(group);
+  for (const auto& [name, group] : groups_)
+    if (group.member_count() > 0 && (group.consumer || group.classic->protocol_type() == "consumer") &&
+        group.reads(topic))
+      readers.insert(name);
+  for (const std::string& group : readers) {
     if (rows.size() + count > room) {
       log_warn("group {:?} and others get no positions in the new partitions of topic '{}': the node has too many",
                group, topic);
@@ -125,13 +132,18 @@ Result<std::optional<CoordinatorRow>> GroupCoordinator::row_of(const CommitReque
                                                       part.metadata.size(), options.most_metadata));
   const auto topic = topic_with(part.topic, part.partition);
   if (!topic) return fail(topic.error());
-  if (part.topic_id && *part.topic_id != *topic)
+  const auto old = committed(request.group, part.topic, part.partition);
+  // Kafka's commits have no id, but the epoch of the last record. Some clients send 0 for none, and a member may repeat an
+  // epoch that a tool has brought from another cluster.
+  const bool has_earlier_epoch = request.generation >= 0 && part.leader_epoch.value > 0 &&
+                                 part.leader_epoch.value <= shard_.context.view.find(*topic)->after_epoch &&
+                                 !(old && is_current(part.topic, *old) && old->leader_epoch == part.leader_epoch);
+  if (has_earlier_epoch || (part.topic_id && *part.topic_id != *topic))
     return fail(Errc::unknown_topic, fmt::format("the topic '{}' was deleted and created again", part.topic));
   const std::int64_t now = wall_ms();
   CommittedOffset next{part.offset, part.leader_epoch, part.metadata, now, -1, now, topic_mark(*topic)};
   if (request.retention > Millis(0)) next.expires_ms = now + std::min(request.retention.count(), INT64_MAX - now);
   std::string key = offset_key(request.group, part.topic, part.partition);
-  const auto old = committed(request.group, part.topic, part.partition);
   if (old && old->topic_mark == next.topic_mark && old->offset == next.offset) {
     next.since_ms = old->since_ms;
     // Consumers commit every few seconds, even if they have read nothing.

@@ -133,6 +133,7 @@ void TopicJobs::create(TopicInfo topic, const RowAttributes& attributes, Done do
   topic.phase = TopicPhase::creating;
   topic.revision = 0;
   topic.after_queues = context_.view.queues().newest_revision();
+  topic.after_epoch = context_.view.epoch_floor();
   const std::size_t planned = topic.partitions.size();
   const JobPtr job = begin(Kind::create, std::move(topic), planned, std::move(done));
   write(job, {first_row_of(*job, attributes)}, &TopicJobs::send_commands);

@@ -250,6 +250,7 @@ TEST_F(GroupCoordinatorTest, NewPartitionsBeginAtZeroForGroupsOfTheTopic) {
   elsewhere.parts[0].topic = "u";
   commit(elsewhere);
   commit(commit_of("g", 0, 5));
+  sync("idle", join("idle"));
   machine->set_topic("t", 6);
   machine->groups().commit(commit_of("g", 5, 9), [](const CommitReply&) {});
   machine->groups().start_new_partitions("t", 4, 2);
@@ -258,6 +259,7 @@ TEST_F(GroupCoordinatorTest, NewPartitionsBeginAtZeroForGroupsOfTheTopic) {
   EXPECT_EQ(position("g", 4), 0);
   EXPECT_EQ(position("g", 5), 9) << "a commit never goes back";
   EXPECT_EQ(position("other", 4), -1);
+  EXPECT_EQ(position("idle", 4), 0) << "its member has had nothing to commit";
 }
 
 TEST_F(GroupCoordinatorTest, AWrongRequestChangesNoGroup) {
