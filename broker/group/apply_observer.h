@@ -42,6 +42,8 @@ class ApplyObserver {
   virtual bool allows_runs() { return true; }
   /// Whether repairs may write new generations of segments, which older releases can't read.
   virtual bool allows_repairs() const { return true; }
+  /// Makes a single node allow them soon.
+  virtual void ask_for_repairs() {}
   /// Says whether the tombstone of a key has to stay. An empty function keeps none.
   using KeptTombstones = std::function<bool(std::string_view key)>;
   using TombstonesChecked = UniqueFunction<void(std::optional<KeptTombstones>)>;

@@ -90,6 +90,7 @@ struct Partition {
   Offset expired_below{0};         ///< at the leader: a queue delays retention or compaction below this offset
   Offset doomed_below{0};          ///< at the leader: retention moves the start here when the queues have read so far
   Offset trims_below{0};           ///< at the leader: a trim to this offset waits for followers with full disks
+  Offset uncut_start{0};           ///< SegmentSwap has failed to cut the first segment at this start
   Offset compact_below{0};         ///< the offset behind the last request for compaction since the start
 };
 

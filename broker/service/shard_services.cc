@@ -214,6 +214,11 @@ bool ShardServices::allows_runs() {
 
 bool ShardServices::allows_repairs() const { return has_formats(context_, kRepairFormats); }
 
+void ShardServices::ask_for_repairs() {
+  context_.defer(
+      [this] { allow_formats(context_, kRepairFormats, Errc::unsupported, "repairs", [](const Result<void>&) {}); });
+}
+
 void ShardServices::check_tombstones(const PartitionId& partition, Offset below, TombstonesChecked done) {
   tombstones_->check(partition, below, std::move(done));
 }

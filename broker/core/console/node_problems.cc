@@ -69,8 +69,9 @@ struct Finder {
           fmt::format(
               "the disk of {} is full{}: {}", name, room,
               others_serve() ? "other nodes take over if they have room" : "producing is refused, reading goes on"),
-          fmt::format("{}; producing resumes by itself with {} free (disk.min_free_bytes)", remedy,
-                      size_text(node.min_free_bytes)));
+          fmt::format("{}. A trim frees a segment only if its other records fit the free space. Producing resumes by "
+                      "itself with room for disk.min_free_bytes ({}), the records in memory and a margin",
+                      remedy, size_text(node.min_free_bytes)));
     else if (fullest != nullptr && is_scarce(*fullest))
       add(Severity::warning, "disk_nearly_full", fmt::format("the disk of {} is nearly full{}", name, room), remedy);
   }

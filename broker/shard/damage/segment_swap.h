@@ -1,6 +1,8 @@
-// Lets compaction free the disk of a follower that has stopped for lack of space. Such a follower gets neither tombstones
-// nor newer values, so its own passes find nothing. It swaps its segments for the leader's compacted ones instead. Each
-// swap is a Repair, whose rules keep purged keys from coming back.
+// Frees a full disk by swapping segments for smaller ones. Each swap is a Repair, whose rules keep purged keys from coming back.
+//
+// - A trim can end within a segment. That segment is cut: the new one has only the records from the log's start on.
+// - A follower that has stopped for lack of space gets neither tombstones nor newer values, so its own passes of compaction
+//   find nothing. It takes the leader's compacted segments instead.
 //
 // Invariants: one swap is under way at most, and none in a damaged partition. Owner: Healer. Thread safety: the shard's thread.
 #pragma once
@@ -28,12 +30,14 @@ class SegmentSwap {
   void cancel(RaftGroupId group);
 
  private:
-  using Place = std::tuple<RaftGroupId, PartitionId, Offset>;  ///< of a segment's last offset
+  using Place = std::tuple<RaftGroupId, PartitionId, Offset>;  ///< of an offset in a segment
   std::optional<Place> first_after(const std::optional<Place>& place) const;
+  std::optional<Place> best_cut() const;
   void begin_at(const Place& place);
 
   DamageSite& site_;
   Place last_;
+  std::optional<Offset> cut_at_;  ///< the log's start, if the last swap was a cut
   std::unique_ptr<Repair> repair_;
   SteadyTime wanted_until_{0}, rests_until_{0};
 };

@@ -185,7 +185,8 @@ Command topic_trim_verb(Session& session) {
       "With a time, a partition loses everything before its first record of that time or later. The records that are "
       "left keep their offsets.",
       "The broker frees disk space by whole segments. The last segment of a partition, of up to 1 GiB by default, is "
-      "freed once all of its records are deleted, as with --before end.",
+      "freed once all of its records are deleted, as with --before end. On a full disk, the broker also frees the "
+      "trimmed part of a segment if the rest fits the free space.",
       "json is {\"topic\", \"deleted\", \"records\", \"partitions\": [{\"partition\", \"start\", \"new_start\", "
       "\"records\"}]}. \"deleted\" is false with --dry-run.",
       "--damaged gives up the records that damage has taken from all replicas, so that their partition is served "

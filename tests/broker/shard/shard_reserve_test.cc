@@ -78,6 +78,15 @@ TEST_F(ShardReserve, ATrimNeedsNoRoomForACheckpoint) {
   EXPECT_EQ(values(1).size(), 11U);
 }
 
+TEST_F(ShardReserve, ATrimFreesAPartOfASegment) {
+  for (int i = 0; i < 10; ++i, run(Millis(500))) store.set_capacity(store.used_bytes() + 200'000);
+  ASSERT_TRUE(shard().disk_full());
+  ASSERT_TRUE(command(AdvanceStartCommand{partition(), Offset(kRecords - 2)}));
+  expect_room();
+  ASSERT_TRUE(produce("next"));
+  EXPECT_EQ(values(), (std::vector<std::string>{large, large, "next"}));
+}
+
 TEST_F(ShardReserve, AStartRepeatsATrimWhoseFilesAreGone) {
   ASSERT_TRUE(produce("trimmed"));
   ASSERT_TRUE(produce("kept"));
