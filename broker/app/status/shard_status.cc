@@ -85,6 +85,8 @@ NodeFacts ShardUnit::facts_behind(const NodeSnapshot& node, const NodeStatus& st
                .connections = {node.tls.connections, node.tls.max_connections},
                .certificate_left = node.tls.certificate_left,
                .faults = certificates_ ? certificates_->faults() : CertificateFaults()};
+  if (certificates_ && clock_.steady().count() < certificates_->rejections_lapse_ns)
+    facts.tls.faults.rejected_handshakes = certificates_->rejections;
   facts.services = {node.registry.unavailable, node.registry.unavailable_count, node.registry.holds,
                     node.registry.refusing,    node.registry.refusing_count,    node.registry.rollouts,
                     node.registry.meshed};

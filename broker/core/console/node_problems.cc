@@ -337,6 +337,12 @@ struct Finder {
       add(Severity::error, "tls_unusable", "TLS is refused: " + faults.failure, mend);
     else if (!faults.failure.empty())
       add(Severity::warning, "certificate_files_refused", "the old certificate stays in use: " + faults.failure, mend);
+    // It is only a notice, because anybody who reaches a port can cause it.
+    if (faults.rejected_handshakes >= 3)
+      add(Severity::notice, "handshakes_failing",
+          fmt::format("{} TLS handshakes have failed, the last one within a minute", faults.rejected_handshakes),
+          fmt::format("the node's log has the clients and the reasons. Usually they lack the CA{}",
+                      own ? ", which `sluice auth ca` prints" : " of tls.cert"));
     if (faults.ca_is_in_doubt)
       add(Severity::warning, "ca_differs",
           "its CA for TLS is not known to be that of the other nodes, so clients may refuse it",

@@ -49,6 +49,9 @@ class TlsNode {
   const std::size_t max_connections;
   std::atomic<std::size_t> connections{0};
   std::atomic<std::uint64_t> handshakes{0}, failed_handshakes{0}, refused_connections{0};
+  /// The handshakes of the latest series that one side has rejected, and the steady time at which that series lapses.
+  std::atomic<std::uint64_t> rejections{0};
+  std::atomic<std::int64_t> rejections_lapse_ns{0};
 };
 
 struct TlsServerOptions {

@@ -157,6 +157,12 @@ class TlsServer::Shared::Side final : public TlsSide {
   }
   void shaken(const Result<void>& outcome) override {
     (outcome ? shared_->node->handshakes : shared_->node->failed_handshakes).fetch_add(1, std::memory_order_relaxed);
+    if (outcome || outcome.error().code != Errc::malformed) return;  // a client that only goes away rejects nothing
+    constexpr Nanos kSeriesLapsesAfter = std::chrono::minutes(1);
+    TlsNode& counts = *shared_->node;
+    const SteadyTime now = shared_->loop.steady();
+    if (counts.rejections_lapse_ns.exchange((now + kSeriesLapsesAfter).count()) <= now.count()) counts.rejections = 0;
+    ++counts.rejections;
   }
 
  private:

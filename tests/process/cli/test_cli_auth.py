@@ -382,6 +382,12 @@ class Rights(AuthTest):
         self.auth("deny web --own a")
         self.assertIn(b"on topic 'a'", process.communicate(timeout=LIMIT_S)[1])
 
+    def test_the_status_notices_clients_with_another_ca(self):
+        line = self.add("web").split("?")[0] + "?ca=sha256:" + "0" * 64
+        for _ in range(3):
+            self.assertNotEqual(self.run_cli("topic", "list", SLUICE_BROKER=line).status, 0)
+        wait_until(lambda: b"TLS handshakes have failed" in self.run_cli("status", "--broker", str(self.node.data)).out, "the notice")
+
     def test_a_watch_ends_when_its_right_goes(self):
         line = self.add("web --configure orders --call orders --serve orders")
         self.ok("config", "set", "size=1", "--service", "orders")
