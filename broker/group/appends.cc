@@ -161,7 +161,9 @@ std::optional<LeaderEpoch> Appends::admit(AppendRequest& request, PendingEntry& 
     return refuse(
         {first->why, fmt::format("producer {} sent sequence {}, and {} must come first, which was refused a moment ago",
                                  request.header.producer_id.value, request.header.base_sequence, first->sequence)});
-  if (group_.context.send && skips_batches(*partition, request.header, verdict) && group_.log.is_new_leader())
+  // A partition from this term has had no other leader. Its producers may continue the sequences of a deleted topic.
+  if (group_.context.send && skips_batches(*partition, request.header, verdict) && group_.log.is_new_leader() &&
+      partition->created_in != group_.log.term())
     return refuse(
         {Errc::not_leader, fmt::format("earlier batches of producer {} may have gone to the last leader; retry",
                                        request.header.producer_id.value)});

@@ -91,6 +91,7 @@ struct Partition {
   Offset doomed_below{0};          ///< at the leader: retention moves the start here when the queues have read so far
   Offset trims_below{0};           ///< at the leader: a trim to this offset waits for followers with full disks
   Offset uncut_start{0};           ///< SegmentSwap has failed to cut the first segment at this start
+  Term created_in{0};              ///< 0: it comes from a checkpoint
   Offset compact_below{0};         ///< the offset behind the last request for compaction since the start
 };
 

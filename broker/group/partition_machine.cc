@@ -128,6 +128,7 @@ Result<std::uint64_t> PartitionMachine::create_partition(const CreatePartitionCo
   if (create.settings.compacts()) group_.compacted.insert(create.partition);
   direct_.created(create.partition, *log);
   auto partition = std::make_unique<Partition>(std::move(state), std::move(log));
+  partition->created_in = group_.log.applied_term();
   if (keeps_latest_records(create.partition.topic)) partition->latest = std::make_shared<LatestRecords>();
   if (group_.capture) partition->captured = group_.capture->number();
   group_.partitions[create.partition] = std::move(partition);

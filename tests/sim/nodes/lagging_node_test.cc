@@ -22,8 +22,10 @@ struct LaggingNode : QuietTrio {
     }
     return nullptr;
   }
-  void produce(const Machine& node, const std::string& topic) {
-    BatchBuilder builder({});
+  void produce(const Machine& node, const std::string& topic, std::int32_t sequence = -1) {
+    BatchBuilder builder({.producer_id = ProducerId(sequence < 0 ? -1 : 1),
+                          .producer_epoch = static_cast<std::int16_t>(sequence < 0 ? -1 : 0),
+                          .base_sequence = sequence});
     builder.add(true_time().count(), std::nullopt, as_bytes(topic));
     ProduceRequest request;
     request.parts.push_back({{topic, {}}, partition, SharedBytes::take(builder.build())});
@@ -48,6 +50,14 @@ TEST_F(LaggingNode, TakesTheRecordsOfANewTopicInTheirOrder) {
   produce(*node, "new");
   run_for(Millis(500));
   EXPECT_EQ(outcomes, (std::vector<std::string>{"0", "unknown_topic", "1"}));
+}
+
+TEST_F(LaggingNode, AProducerContinuesItsSequenceInATopicThatHasHadNoOtherLeader) {
+  const Machine* const node = create_topic();
+  ASSERT_NE(node, nullptr);
+  produce(*node, "new", 7);
+  run_for(Millis(500));
+  EXPECT_EQ(outcomes.at(0), "0");
 }
 
 }  // namespace
