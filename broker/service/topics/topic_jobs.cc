@@ -87,9 +87,11 @@ Result<void> TopicJobs::has_room_for(std::size_t count, std::string_view limited
     for (const auto& [topic, planned] : working_)
       if (counts_for_user(rights, topic)) held += planned;
     if (std::cmp_greater(held + count, *limit))
-      return fail(Errc::limit_reached,
-                  fmt::format("the topics of user '{}' have {} partitions and may have {} (`sluice auth limit`)", user,
-                              held, *limit));
+      return fail(
+          Errc::limit_reached,
+          fmt::format(
+              "the topics of user '{}' have {} partitions and may have {}, so {} more do not fit (`sluice auth limit`)",
+              user, held, *limit, count));
   }
   const std::size_t have = context_.view.partition_count() + planned_partitions_;
   const std::size_t most = partition_limit(context_.view, context_.options.max_partitions);
