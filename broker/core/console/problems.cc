@@ -105,6 +105,7 @@ struct ProblemList {
       if (!known.of_cluster && figures.nodes.size() + figures.missing.size() > 1)
         problem.text = fmt::format("node {}: {}", id.value, problem.text);
       if (problem.code == "all_replicas_damaged" || problem.code == "partitions_stopped") name_damaged_topics(problem);
+      if (problem.code == "disk_full" || problem.code == "disk_nearly_full") name_other_files(id, problem);
       found.push_back(std::move(problem));
     }
   }
@@ -141,6 +142,16 @@ struct ProblemList {
     problem.text += fmt::format(". The damage is in the {} '{}'", names.size() == 1 ? "topic" : "topics",
                                 fmt::join(names.begin(), end, "', '"));
     if (end != names.end()) problem.text += fmt::format(" and {} more", names.size() - kMostNamed);
+  }
+
+  void name_other_files(NodeId id, Problem& problem) const {
+    const pb::NodeFigures* const node = figures.node(id);
+    if (node == nullptr || !figures.has_all_groups || !figures.missing.empty() || !rights.administrator()) return;
+    std::uint64_t bytes = 0;
+    for (const TopicFigures& topic : figures.topics) bytes += topic.bytes;
+    if (node->disk_free_bytes() + 10 * bytes >= node->disk_total_bytes()) return;
+    problem.text += fmt::format(". All topics together hold only {}", size_text(bytes));
+    problem.advice = "look for other programs' files on that disk first. Otherwise " + problem.advice;
   }
 
   void limit_services() {

@@ -52,7 +52,11 @@ void name_queue_on_disk(const Figures& figures, const Access& rights, Problem& p
     largest = &queue;
     most = std::move(jobs);
   }
-  if (largest == nullptr) return;
+  // A purge destroys jobs, so it is no advice for a queue that frees next to nothing.
+  const pb::NodeFigures* const node = figures.node(problem.node.value_or(figures.self));
+  const std::uint64_t least_bytes =
+      node == nullptr ? 0 : std::min<std::uint64_t>(node->disk_total_bytes() / 100, 64U << 20);
+  if (largest == nullptr || most.held_bytes + most.spool_bytes < least_bytes) return;
   problem.text += fmt::format(". The queue '{}' {} {}{} for its jobs", phrase::shortened(largest->name),
                               most.held_bytes > 0 ? "delays retention, and keeps" : "keeps",
                               most.is_whole() ? "" : "at least ", size_text(most.held_bytes + most.spool_bytes));

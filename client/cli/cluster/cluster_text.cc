@@ -66,12 +66,14 @@ std::string unwell_members_text(const ClusterReport& status) {
   std::string text;
   std::size_t behind = 0;
   for (const ClusterMember& member : status.members) {
+    const bool is_full = std::ranges::any_of(
+        status.faults, [&](const ClusterFault& fault) { return fault.node == member.id && fault.code == "disk_full"; });
     if (member.replaced && member.state != "leaving")
       text += fmt::format(
           "Node {0} is down, and the others have all replicas; start it, or run `sluice node remove {0}`. ", member.id);
     else if (member.state != "up")
       text += fmt::format("Node {} is {}. ", member.id, visible(member.state));
-    else if (!status.whole && member.replicas_in_sync < member.replicas && ++behind <= kMostBehind)
+    else if (!status.whole && !is_full && member.replicas_in_sync < member.replicas && ++behind <= kMostBehind)
       text +=
           fmt::format("Node {} is in sync in {} of {} groups. ", member.id, member.replicas_in_sync, member.replicas);
   }

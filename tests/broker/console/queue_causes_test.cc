@@ -160,6 +160,18 @@ TEST_F(QueueCauses, WarningsComeFirstAndAFullDiskNamesTheQueue) {
                   .text.starts_with("it is full. The queue 'mailer' delays retention"));
 }
 
+TEST_F(QueueCauses, ADiskFullOfOtherFilesBlamesNoSmallQueue) {
+  led().set_held_bytes(259);
+  Figures all = figures();
+  all.nodes.resize(1);
+  all.nodes[0].set_id(all.self.value);
+  all.nodes[0].set_disk_total_bytes(180U << 20);
+  const std::vector<Problem> own = {{"disk_full", Problem::Severity::error, "it is full", "trim"}};
+  const Problem full = problems_of(all, Access::of_administrator(), &own).at(0);
+  EXPECT_EQ(full.text, "it is full. All topics together hold only 0 B");
+  EXPECT_EQ(full.advice, "look for other programs' files on that disk first. Otherwise trim");
+}
+
 TEST_F(QueueCauses, TheLargestQueuesGetTheProblemsAndTheMetrics) {
   led().set_held_bytes(1);
   Figures all;
