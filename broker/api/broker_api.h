@@ -165,7 +165,8 @@ struct PartitionDescription {
   Offset last_stable_offset{-1};
   Offset committed_end{-1};  ///< see PartitionState::committed_end()
   std::optional<OpenTransaction> oldest_transaction = {};
-  bool has_gaps = false;  ///< some offsets may have no readable record
+  bool has_gaps = false;                  ///< some offsets may have no readable record
+  std::int64_t aborted_before_start = 0;  ///< as in PartitionState
 };
 
 struct EpochEndPart {

@@ -164,6 +164,18 @@ class Transactions(ReadersTest):
             self.ok("topic", "trim", "t", "--before", before, "--yes")
             self.assertEqual(self.offsets("t", "--uncommitted"), kept, before)
 
+    def test_a_group_does_not_miss_aborted_records(self):
+        writer = self.transact("t")
+        self.assertEqual(self.offsets("t", "--group", "g"), [0, 4])
+        writer.abort_transaction(30)
+        self.await_end("t", 8)
+        self.ok("topic", "trim", "t", "--before", "end", "--yes")
+        self.ok("produce", "t", "8")
+        self.node.restart()
+        self.assertNotIn(b"missed", self.ok("group", "describe", "g").out + self.run_cli("status").out)
+        self.assertEqual(self.offsets("t", "--group", "g"), [8])
+        self.assertNotIn(b"missed", self.run_cli("status").out)
+
     def test_ready_jobs_are_an_upper_bound_beside_markers(self):
         self.transact("t")
         self.ok("queue", "create", "q", "--topic", "t")

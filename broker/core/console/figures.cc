@@ -118,6 +118,7 @@ void Figures::add_up() {
       if (one.partition < 0 || static_cast<std::uint32_t>(one.partition) >= read->partitions) continue;
       const PartitionFigures& range = partitions_of(*read)[static_cast<std::size_t>(one.partition)];
       one.start = range.start;
+      one.aborted_before_start = range.aborted_before_start;
       one.end = range.end;
       has_all_causes &= range.end >= 0;
       one.uncommitted_tail = range.uncommitted_tail;

@@ -24,12 +24,13 @@ struct PartitionFigures {
   std::int64_t start = -1, end = -1;  ///< -1: unknown
   std::uint64_t bytes = 0, appended_bytes = 0;
   std::int64_t newest_ms = -1;
-  std::int64_t uncommitted_tail = 0;  ///< the offsets behind the last committed record
-  std::int64_t stable = -1;           ///< the first offset of the oldest open transaction
-  ProducerId open_producer{-1};       ///< of that transaction; -1: there is none
-  bool outdated = false;              ///< this node's replica is not in sync, so the true end may be later
-  std::uint32_t counter = 0;          ///< tells apart the replicas that count `appended_bytes`; 0: the own one
-  bool has_gaps = false;              ///< some offsets may have no readable record
+  std::int64_t uncommitted_tail = 0;      ///< the offsets behind the last committed record
+  std::int64_t stable = -1;               ///< the first offset of the oldest open transaction
+  ProducerId open_producer{-1};           ///< of that transaction; -1: there is none
+  bool outdated = false;                  ///< this node's replica is not in sync, so the true end may be later
+  std::uint32_t counter = 0;              ///< tells apart the replicas that count `appended_bytes`; 0: the own one
+  bool has_gaps = false;                  ///< some offsets may have no readable record
+  std::int64_t aborted_before_start = 0;  ///< as in PartitionState
 };
 
 /// A transaction that has been open for some seconds.
@@ -83,6 +84,7 @@ struct PositionFigures {
   std::int64_t uncommitted_tail = 0, stable = -1;              ///< as in PartitionFigures
   std::shared_ptr<const TransactionFigures> transaction = {};  ///< that begins at `stable`
   bool at_last_gap = false;                                    ///< compaction has removed all records from here on
+  std::int64_t aborted_before_start = 0;                       ///< as in PartitionState
 
   /// Records that were deleted unread are no lag. Otherwise an empty topic would have one.
   std::int64_t next() const { return std::max(position, start); }
@@ -91,8 +93,10 @@ struct PositionFigures {
   bool waits_for_transaction() const;
   /// An empty partition has no lag, even without a position.
   bool has_known_lag() const { return end >= 0 && (position >= 0 || start == end - uncommitted_tail); }
+  /// No committed record from here on was deleted.
+  std::int64_t whole_from() const { return start - aborted_before_start; }
   std::uint64_t missed() const {
-    return position < 0 || start <= position ? 0 : static_cast<std::uint64_t>(start - position);
+    return position < 0 || whole_from() <= position ? 0 : static_cast<std::uint64_t>(whole_from() - position);
   }
 };
 

@@ -7,6 +7,7 @@
 #include "broker/core/console/lag_cause.h"
 #include "broker/core/console/phrases.h"
 #include "broker/core/groups/missed_records.h"
+#include "protocol/base/shell_word.h"
 
 namespace sluice::broker {
 namespace {
@@ -15,6 +16,11 @@ namespace {
 constexpr std::int64_t kGivenUpAfterMs = 3'600'000;
 /// A smaller lag is only a notice, if the members have left in order.
 constexpr std::uint64_t kLeastLagOfAWarning = 100;
+
+std::string reset_command(const GroupFigures& group, const PositionFigures& at) {
+  return fmt::format("`sluice group reset {} --topic {}:{} --to start`",
+                     phrase::shortened(group.id) == group.id ? shell_word(group.id) : "GROUP", at.topic, at.partition);
+}
 
 std::optional<Problem> passed_loss_of(const GroupFigures& group) {
   const PassedLoss& loss = group.facts.loss;
@@ -65,7 +71,8 @@ std::optional<Problem> problem_of_group(const GroupFigures& group, std::int64_t 
   }
   if (cause->code == "beyond_end") return explained("group_beyond_end", notice, "is ahead of its topic");
   if (std::ranges::any_of(group.positions, &PositionFigures::stuck))
-    return explained("group_stuck", warning, "is stuck, and " + behind);
+    return explained("group_stuck", warning,
+                     group.lag() == 0 ? "is stuck before its first commit in a partition" : "is stuck, and " + behind);
   if (cause->code == "member_gone") return explained("group_member_gone", notice, behind);
   if (cause->code == "missing_topic") return explained("group_topic_missing", notice, "lacks a topic");
   if (group.lag() > 0 && group.growing_minutes >= kLongGrowthMinutes) return explained("lag_grows", notice, behind);
@@ -77,7 +84,7 @@ std::optional<Problem> loss_of_group(const GroupFigures& group, const Figures& f
   std::uint64_t missed = 0;
   const PositionFigures* first = nullptr;
   for (const PositionFigures& one : group.positions) {
-    const std::uint64_t records = missed_records(one.position, one.start);
+    const std::uint64_t records = missed_records(one.position, one.whole_from());
     if (records == 0) continue;
     // A memory topic promises no delivery, and skips offsets at each start.
     if (const TopicFigures* const topic = figures.topic(one.topic); topic != nullptr && topic->memory) continue;
@@ -93,7 +100,8 @@ std::optional<Problem> loss_of_group(const GroupFigures& group, const Figures& f
                   phrase::shortened(group.id), phrase::count(missed, "record"), first->partition, first->topic,
                   phrase::number(first->start), phrase::number(first->position)),
       "raise the topic's retention, or make the consumers faster. The warning ends an hour after the group has "
-      "moved on, or with `sluice group reset GROUP --topic TOPIC:PARTITION --to start`",
+      "moved on, or with " +
+          reset_command(group, *first),
       true,
       "group",
       group.id};

@@ -179,7 +179,9 @@ std::optional<LagCause> cause_of_lag(const GroupFigures& group, std::int64_t now
     return LagCause{"beyond_end",
                     fmt::format("{} has a wrong position: {} is beyond its end, {}.", place_text(*at),
                                 phrase::number(at->position), phrase::number(at->end)),
-                    "Move the position, or the group may miss records.", at};
+                    "Move the position, or the group may miss records: `sluice group reset GROUP --topic "
+                    "TOPIC:PARTITION --to start` reads them all.",
+                    at};
   if (const PositionFigures* const at = worst_by(group, [](const PositionFigures& one) { return one.missed(); }))
     return LagCause{"deleted_unread",
                     fmt::format("{} has lost {} before the group read them.", place_text(*at),

@@ -47,6 +47,7 @@ std::string PartitionState::Impl::encode_head() const {
   if (in_memory()) return serialized(message);
   message.set_behind_committed(end.value - committed_end.value);
   message.set_gaps_end(gaps_end.value);
+  message.set_aborted_before_start(aborted_before_start);
   for (const EpochStart& entry : epochs.entries()) {
     pb::EpochStart& stored = *message.add_epochs();
     stored.set_epoch(entry.epoch.value);
@@ -104,6 +105,9 @@ Result<PartitionState> PartitionState::decode(std::string_view bytes, std::share
     return malformed_partition("its last committed record lies outside of the log");
   impl->committed_end = Offset(message.end_offset() - message.behind_committed());
   if (!in_memory) impl->gaps_end = Offset(message.gaps_end());
+  if (const std::int64_t aborted = message.aborted_before_start();
+      !in_memory && aborted > 0 && aborted <= impl->start.value)
+    impl->aborted_before_start = aborted;
   if (in_memory) impl->reserved_end = impl->end;
   impl->epochs = *std::move(epochs);
   if (!impl->epochs.entries().empty() && impl->epochs.entries().front().epoch < impl->epoch_base) {

@@ -62,6 +62,7 @@ struct PartitionState::Impl {
   Offset committed_end;  ///< may be below the start
   Offset gaps_end;       ///< each offset from here on was appended with a plain record
   Offset reserved_end;   ///< of a memory topic
+  std::int64_t aborted_before_start = 0;
   EpochHistory epochs;
   std::shared_ptr<ProducerTable> producers;  ///< applied; nullptr when there are none, never empty
   std::unique_ptr<PendingMap> pending;       ///< nullptr until there is one

@@ -137,6 +137,7 @@ void PartitionState::Impl::restart(Offset at) {
   producers.reset();
   epochs = {};
   start = end = speculative_end = committed_end = at;
+  aborted_before_start = 0;
 }
 
 // ---- PartitionState ----
@@ -234,6 +235,8 @@ Result<void> PartitionState::apply_append(const BatchHeader& header, std::int64_
 bool PartitionState::apply_advance_start(Offset start) {
   start = std::min(start, impl_->end);
   if (start <= impl_->start) return false;
+  const bool ends_aborted = impl_->committed_end < start && start <= std::min(impl_->gaps_end, last_stable_offset());
+  impl_->aborted_before_start = ends_aborted ? start.value - impl_->committed_end.value : 0;
   impl_->start = start;
   impl_->epochs.trim(start);
   return true;

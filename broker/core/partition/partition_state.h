@@ -129,6 +129,8 @@ class PartitionState {
   Offset committed_end() const;
   /// Whether transactions or a restore may have left offsets in the log that have no readable record.
   bool has_gaps() const;
+  /// So many offsets just below the start are known to have had only markers and aborted records.
+  std::int64_t aborted_before_start() const;
   std::optional<OpenTransaction> oldest_transaction() const;
   std::map<ProducerId, Offset> transaction_starts() const;  ///< of all open ones
   std::size_t producer_count() const;                       ///< in memory, including expired ones

@@ -82,6 +82,8 @@ Offset PartitionState::last_stable_offset() const {
 
 Offset PartitionState::committed_end() const { return std::max(impl_->start, impl_->committed_end); }
 
+std::int64_t PartitionState::aborted_before_start() const { return impl_->aborted_before_start; }
+
 bool PartitionState::has_gaps() const { return impl_->gaps_end > impl_->start; }
 
 std::map<ProducerId, Offset> PartitionState::transaction_starts() const {

@@ -52,6 +52,7 @@ AwaitedTransactions set_ends(std::span<const PartitionDescription> logs, WallTim
     auto& entry = *group.mutable_partitions(nth++);
     if (log.error) continue;
     entry.set_start_offset(log.log_start_offset.value);
+    entry.set_aborted_before_start(log.aborted_before_start);
     entry.set_end_offset(log.high_watermark.value);
     if (log.committed_end != log.high_watermark) entry.set_committed_end(log.committed_end.value);
     const std::int64_t next = std::max(entry.position(), entry.start_offset());

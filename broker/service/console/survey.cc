@@ -51,7 +51,8 @@ PartitionFigures surveyed_partition(const LogFigures& log) {
           .open_producer = log.oldest ? log.oldest->producer.id : ProducerId(-1),
           .outdated = log.outdated,
           .counter = node == 0 ? 0 : (node << 20) + static_cast<std::uint32_t>(log.term.value),
-          .has_gaps = log.has_gaps};
+          .has_gaps = log.has_gaps,
+          .aborted_before_start = log.aborted_before_start};
 }
 
 GroupFigures surveyed_group(const pb::CoordinatedGroup& told) {

@@ -153,7 +153,8 @@ GroupLags GroupCoordinator::lags(const LogRanges& ranges) {
       return true;
     }
     sum.add(*of, *offset, range->second);
-    if (const std::uint64_t records = missed_records(offset->offset.value, range->second.start.value);
+    if (const std::uint64_t records =
+            missed_records(offset->offset.value, range->second.start.value - range->second.aborted_before_start);
         records != 0 && read.settings.storage != TopicStorage::memory)
       missed[group] += records;
     return true;

@@ -37,7 +37,8 @@ void collect_log_ranges(ServiceContext& context, const std::optional<std::set<st
     auto ranges = std::make_shared<LogRanges>();
     for (std::size_t nth = 0; nth < logs.size(); ++nth)
       if (!told[nth].error)
-        ranges->emplace(logs[nth].id, LogRange{told[nth].start, told[nth].committed_end, logs[nth].id.topic});
+        ranges->emplace(logs[nth].id, LogRange{told[nth].start, told[nth].committed_end, logs[nth].id.topic,
+                                               told[nth].aborted_before_start});
     done(std::move(ranges));
   });
 }

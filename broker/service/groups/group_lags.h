@@ -29,6 +29,7 @@ struct GroupStandings {
 struct LogRange {
   Offset start, end;
   TopicId topic = {};
+  std::int64_t aborted_before_start = 0;  ///< as in PartitionState
 };
 using LogRanges = std::map<PartitionId, LogRange>;
 

@@ -29,7 +29,7 @@ void GroupLosses::check(const std::string& group, bool by_member, std::vector<Ad
                       // A consumer below the start still has records in its buffer. A tool accepts a loss by a reset to the start.
                       const Offset start = told[nth].start;
                       if (!told[nth].error && advances[nth].to >= (by_member ? start : start.next()))
-                        count(group, advances[nth], start);
+                        count(group, advances[nth], start.plus(-told[nth].aborted_before_start));
                     }
                   });
 }

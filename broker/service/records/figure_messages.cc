@@ -58,6 +58,7 @@ std::string encode_logs_answer(std::span<const LogFigures> logs) {
     told.set_transaction_start(log.transaction_start.value);
     told.set_term(log.term.value);
     told.set_has_gaps(log.has_gaps);
+    told.set_aborted_before_start(log.aborted_before_start);
     if (!log.oldest) continue;
     pb::LogsAnswer::Transaction& oldest = *told.mutable_oldest();
     oldest.set_producer(log.oldest->producer.id.value);
@@ -79,7 +80,7 @@ Result<std::vector<LogFigures>> decode_logs_answer(std::string_view bytes, std::
       logs.push_back({Error{errc_named(told.error()), told.why()}});
       continue;
     }
-    for (const std::int64_t offset : {told.start(), told.stable(), told.committed_end()})
+    for (const std::int64_t offset : {told.start(), told.stable(), told.committed_end(), told.aborted_before_start()})
       if (offset < 0 || offset > told.end()) return fail(unreadable);
     logs.push_back({.error = std::nullopt,
                     .start = Offset(told.start()),
@@ -92,7 +93,8 @@ Result<std::vector<LogFigures>> decode_logs_answer(std::string_view bytes, std::
                     .transaction_start = Offset(told.transaction_start()),
                     .term = Term(told.term()),
                     .told_by = sender,
-                    .has_gaps = told.has_gaps()});
+                    .has_gaps = told.has_gaps(),
+                    .aborted_before_start = told.aborted_before_start()});
     if (const pb::LogsAnswer::Transaction& oldest = told.oldest(); told.has_oldest())
       logs.back().oldest = OpenTransaction{{ProducerId(oldest.producer()), static_cast<std::int16_t>(oldest.epoch())},
                                            Offset(oldest.first_offset()),

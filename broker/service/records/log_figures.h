@@ -30,9 +30,10 @@ struct LogFigures {
   std::optional<OpenTransaction> oldest = {};
   Offset transaction_start{-1};  ///< of the wanted producer; -1: it has no open transaction here
   Term term = {};
-  NodeId told_by = {};    ///< 0 = this node
-  bool outdated = false;  ///< the replica is not in sync, and no leader can be asked
-  bool has_gaps = false;  ///< some offsets may have no readable record
+  NodeId told_by = {};                    ///< 0 = this node
+  bool outdated = false;                  ///< the replica is not in sync, and no leader can be asked
+  bool has_gaps = false;                  ///< some offsets may have no readable record
+  std::int64_t aborted_before_start = 0;  ///< as in PartitionState
 };
 
 struct LogFigureOptions {

@@ -50,7 +50,8 @@ LogFigures figures_in_replica(Shard& shard, Replica& replica, const WantedLog& l
           .oldest = state.oldest_transaction(),
           .transaction_start = log.producer.value < 0 ? Offset(-1) : transaction_start_of(state, log.producer),
           .term = replica.leadership().term,
-          .has_gaps = partition->has_gaps()};
+          .has_gaps = partition->has_gaps(),
+          .aborted_before_start = state.aborted_before_start()};
 }
 
 }  // namespace

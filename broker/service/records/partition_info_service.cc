@@ -28,8 +28,8 @@ void describe_producers(ServiceContext& owner, const PartitionRoute& to, Produce
 }
 
 PartitionDescription description_of_log(LogFigures log) {
-  return {std::move(log.error), log.start,         log.end,    log.bytes,   log.newest_ms, {},
-          log.stable,           log.committed_end, log.oldest, log.has_gaps};
+  return {std::move(log.error), log.start,         log.end,    log.bytes,    log.newest_ms,           {},
+          log.stable,           log.committed_end, log.oldest, log.has_gaps, log.aborted_before_start};
 }
 
 void describe_local(ServiceContext& owner, const PartitionRoute& to, const DescribePartitionPart& part,

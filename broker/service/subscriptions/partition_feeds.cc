@@ -27,6 +27,16 @@ void PartitionFeeds::ask(FeedQuestion question) {
   result.leader_epoch = local->epoch;
   if (question.offset >= result.high_watermark && question.offset <= state.end_offset())
     return state.start_offset() > question.known_start ? answer(question, std::move(result)) : wait(question);
+  // A committed reader has missed nothing if only aborted records were deleted.
+  if (const Offset start = state.start_offset();
+      question.isolation == Isolation::read_committed && question.offset < start &&
+      question.offset >= start.plus(-std::min(state.aborted_before_start(), kMostFillerOffsets))) {
+    result.purged_below = local->partition->log->purged_below();
+    if (question.max_bytes != 0)
+      result.batches.push_back(
+          SharedBytes::copy_of(encode_filler(question.offset, start, state.epoch_at(start).value_or(local->epoch))));
+    return answer(question, std::move(result));
+  }
   // The replica refuses an offset that is not there, without reading.
   const bool is_there = question.offset >= state.start_offset() && question.offset < state.end_offset();
   const std::size_t unreserved = question.reserved ? 0 : question.max_bytes;

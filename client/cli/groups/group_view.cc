@@ -116,13 +116,15 @@ std::vector<GroupNote> notes_of(const GroupDescription& told, std::int64_t least
   std::uint64_t deleted = 0, beyond = 0;
   for (const GroupPartition& partition : told.partitions) {
     if (partition.position < 0 || partition.end_offset < 0) continue;
-    deleted += static_cast<std::uint64_t>(std::max<std::int64_t>(0, partition.start_offset - partition.position));
+    deleted += static_cast<std::uint64_t>(
+        std::max<std::int64_t>(0, partition.start_offset - partition.aborted_before_start - partition.position));
     beyond += partition.position > partition.end_offset ? 1 : 0;
   }
   std::vector<GroupNote> notes;
   if (told.muted) notes.push_back({"muted", "its problems are not reported; `sluice group unmute` ends that"});
   if (deleted != 0)
-    notes.push_back({"missed", count_of(deleted, "record") + ", deleted before the group came to them"});
+    notes.push_back(
+        {"missed", count_of(deleted, "record") + ", deleted before the group came to them (an upper bound)"});
   if (beyond != 0)
     notes.push_back({"wrong", count_of(beyond, "position") + " beyond the end; `sluice group reset` corrects that"});
   if (!told.missing_topics.empty())

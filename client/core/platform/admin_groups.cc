@@ -135,6 +135,7 @@ Pending<GroupDescription> Admin::describe_group(std::string name, Timeout timeou
           entry.start_offset = told.start_offset();
           entry.end_offset = told.end_offset();
           if (told.has_committed_end()) entry.committed_end = told.committed_end();
+          entry.aborted_before_start = told.aborted_before_start();
         }
         return group;
       },

@@ -151,6 +151,7 @@ struct GroupPartition {
   std::int64_t start_offset = -1, end_offset = -1;  ///< of the partition; -1 = unknown
   /// The offset behind the last committed record, if markers or uncommitted records follow it; otherwise -1.
   std::int64_t committed_end = -1;
+  std::int64_t aborted_before_start = 0;  ///< so many offsets just below the start had no committed record
   /// The number of records that the group has not processed; -1 = unknown.
   std::int64_t lag() const {
     if (end_offset < 0) return -1;
