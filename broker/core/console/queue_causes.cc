@@ -77,7 +77,8 @@ struct QueueCauseList {
     if (!jobs.recreated.empty())
       add({"topic_recreated",
            true,
-           fmt::format("Its topic {} was deleted and created again, and the queue does not read the new one.",
+           fmt::format("Its topic {} was deleted and created again, and the queue does not read the new one. The "
+                       "unfinished jobs of the old one were deleted with it.",
                        jobs.recreated),
            fmt::format("{} adds it, and {} ends this warning without it.", command("set", "--topic " + jobs.recreated),
                        command("set", "--remove-topic " + jobs.recreated)),

@@ -82,6 +82,12 @@ void add_queues(const ApiCall& call, const Figures& figures, const std::string& 
       plan.effects.push_back(fmt::format("Queue {} has {} in the topic. {}", queue.name,
                                          bound_in(figures, topic) + phrase::count(jobs->unfinished(), "unfinished job"),
                                          fate));
+  const auto is_hidden = [&](const QueueFigures& queue) {
+    const JobSums* const jobs = queue.in_topic(topic);
+    return jobs != nullptr && jobs->unfinished() > 0 && !may_see_group(call.rights(), queue.name);
+  };
+  if (std::ranges::any_of(figures.queues, is_hidden))
+    plan.effects.push_back(fmt::format("A queue that you may not see has unfinished jobs in the topic. {}", fate));
 }
 
 void add_bucket(const ApiCall& call, const std::string& topic, Plan& plan, std::string_view fate) {

@@ -1,6 +1,7 @@
 #include "client/cli/queues/topic_queues.h"
 
 #include <fmt/core.h>
+#include <sluice/auth.h>
 #include <sluice/inspection.h>
 
 #include "client/cli/queues/queue.h"
@@ -46,6 +47,9 @@ void warn_of_unfinished_jobs(const Session& session, const Admin& admin, const s
     session.note(fmt::format("warning: the queue '{}' has unfinished jobs in '{}' ({}); {}", visible(queue.name), topic,
                              jobs, fate));
   }
+  if (const auto caller = admin.auth_status(false, session.timeout()).get(); caller && !caller->complete)
+    session.note(fmt::format(
+        "warning: queues that you may not see can lose jobs in '{}'; the right --monitor shows them", topic));
 }
 
 }  // namespace sluice::cli

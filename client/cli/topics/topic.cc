@@ -128,6 +128,23 @@ void note_of_old(const Session& session, const Admin& admin, const TopicOptions&
                              records == 1 ? "it" : "them"));
 }
 
+/// `retention.bytes` waits for no queue.
+void note_of_excess(const Session& session, const Admin& admin, const TopicOptions& given, const TopicDescription& told,
+                    const std::vector<SettingChange>& changes) {
+  const auto change = std::ranges::find(changes, "retention.bytes", &SettingChange::name);
+  if (change == changes.end() || !change->value || told.topic.memory) return;
+  char* rest = nullptr;
+  const std::int64_t limit = std::strtoll(change->value->c_str(), &rest, 10);
+  const auto exceeds = [limit](const PartitionDescription& one) {
+    return one.size_bytes > static_cast<std::uint64_t>(limit);
+  };
+  if (*rest != '\0' || limit < 0 || std::ranges::none_of(told.partitions, exceeds)) return;
+  session.note(
+      fmt::format("'{}' has partitions above this retention.bytes, so the broker {} delete their oldest segments",
+                  given.name, given.dry_run ? "could" : "can"));
+  warn_of_unfinished_jobs(session, admin, given.name, "those of the deleted records can be lost");
+}
+
 /// Returns what the change would break in a compacted topic, as sentences; empty: nothing.
 std::string risks_of(const TopicDescription& told, const TopicOptions& given,
                      const std::vector<SettingChange>& changes) {
@@ -180,6 +197,7 @@ int alter(Session& session, const TopicOptions& given) {
           given.partitions && !given.dry_run ? attempt + " further, which has its new partitions" : attempt,
           changed.error());
     note_of_old(session, admin, given, changes);
+    if (told) note_of_excess(session, admin, given, *told, changes);
   }
   if (session.terminal.err)
     session.note(fmt::format("'{}' {}", given.name, given.dry_run ? "could be changed" : "is changed"));

@@ -108,6 +108,15 @@ class QueueRights(RightsTest):
             self.assertEqual(self.definition(queue), ("false", "off", TOPIC))
             wait_until(lambda: self.node.log_lines(f"sluice queue set {queue} keep=true"), "the broker's log has the command")
 
+    def test_the_owner_of_a_topic_is_warned_of_queues_that_it_may_not_see(self):
+        self.enlist("root", TOPIC, queue="care.mail")
+        self.sluice("root", "produce", TOPIC, "job")
+        for verb in ("trim", TOPIC, "--before", "end"), ("alter", TOPIC, "--set", "retention.bytes=1"):
+            told = self.sluice("keeper", "topic", *verb, "--dry-run").stderr
+            self.assertIn("queues that you may not see", told)
+            self.assertNotIn("care.mail", told)
+            self.assertIn("care.mail", self.sluice("root", "topic", *verb, "--dry-run").stderr)
+
     def test_a_reader_adds_no_topic_to_a_queue_that_keeps(self):
         self.assertEqual(self.configure("root", "sluice.keep", "true"), 0)
         self.assertEqual(self.reset("root"), {TOPIC: 0})
