@@ -69,11 +69,11 @@ std::optional<Problem> problem_of_group(const GroupFigures& group, std::int64_t 
                    "start its members again. `sluice group mute` is for a group that runs only now and then, and "
                    "`sluice group delete` for one that nobody needs");
   }
-  if (cause->code == "beyond_end") return explained("group_beyond_end", notice, "is ahead of its topic");
   if (std::ranges::any_of(group.positions, &PositionFigures::stuck))
     return explained("group_stuck", warning,
                      group.lag() == 0 ? "is stuck before its first commit in a partition" : "is stuck, and " + behind);
   if (cause->code == "member_gone") return explained("group_member_gone", notice, behind);
+  if (cause->code == "beyond_end") return explained("group_beyond_end", notice, "is ahead of its topic");
   if (cause->code == "missing_topic") return explained("group_topic_missing", notice, "lacks a topic");
   if (group.lag() > 0 && group.growing_minutes >= kLongGrowthMinutes) return explained("lag_grows", notice, behind);
   return std::nullopt;

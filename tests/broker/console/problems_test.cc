@@ -221,7 +221,6 @@ TEST(Problems, AReplicaThatCatchesUpCallsNoPositionWrong) {
     figures.topics.push_back({.name = "payments", .id = {}, .partitions = 4});
     figures.partitions.assign(4, {.start = 0, .end = 100, .outdated = outdated});
     figures.add_up();
-    figures.groups[0].positions[0].stuck = !outdated;
     EXPECT_EQ(problem_codes(figures), outdated ? "" : "group_beyond_end ");
   }
 }
