@@ -2,13 +2,26 @@
 continue, no acknowledged record is lost, and service resumes.
 """
 import random
+import shutil
 
 from confluent_kafka import KafkaError, Producer, TopicPartition
 
 import clients
+from applying import ApplyTest
 from broker import wait_until
 from native_client import NativeClient
 from small_disk import DISK_BYTES, MIB, SmallDiskTest
+
+
+class ApplyOnAFullDisk(ApplyTest):
+    def test_it_shortens_a_retention(self):
+        if shutil.disk_usage(self.scratch).free >= 1 << 40:
+            self.skipTest("this disk has more free space than the setting can demand")
+        self.apply("topics:\n  clicks: {retention.ms: 30d}\n")
+        self.node.settings["disk.min_free_bytes"] = "1TiB"
+        self.node.restart()
+        self.assertIn("disk is full", self.run_cli("config", "set", "x=1", "--service", "shop").err)
+        self.apply("topics:\n  clicks: {retention.ms: 1h}\n", "--allow", "clicks")
 
 
 class FullDisk(SmallDiskTest):

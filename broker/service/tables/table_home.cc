@@ -94,6 +94,9 @@ void TableHome::submit(std::uint64_t number, WriteTableCommand command) {
   // access: an administrator must be able to disable the user that fills the disk.
   const bool is_auth = command.table == kAuthTable;
   const auto needs_room = [&](const TableWrite& write) {
+    // `sluice apply` writes its lock and its list before it can shorten a retention or delete a topic.
+    if (write.value && command.table == kConfigTable && write.key.starts_with("apply/"))
+      return context_.shard->replica(kControllerGroup)->reserve_spent();
     return write.value && !write.key.starts_with(kRemovedKeys) &&
            (instance_name(write.key).node.empty() || command.table != kDiscoveryTable || write.expected_revision == 0U);
   };
