@@ -96,6 +96,9 @@ int Trimming::find_pieces(Client& client, From before) {
   if (!places) return session_.complain(attempt_, places.error());
   for (const auto& [partition, range] : ranges)
     pieces_.push_back({partition, range.start, std::clamp(places->at(partition), range.start, range.end)});
+  if (retention_of(*told).compacts && records_of(pieces_) != 0)
+    session_.note(
+        fmt::format("warning: '{}' is compacted, and a trim also deletes the current values of keys", given_.name));
   return kDone;
 }
 
