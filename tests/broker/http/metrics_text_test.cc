@@ -142,6 +142,7 @@ TEST(MetricsText, EveryFamilyIsThereOnceWithHelpAndTypeAndUnitsLast) {
   node.dns[{"A", "NOERROR"}] = 1;
   node.access = {{{"PLAIN", 1}}, {{"read", 1}}, {{"corp"}}};
   node.access.mesh_cas = 1;
+  node.users.partitions = {{"shop", 1, 2}};
   node.queues = {{"mailer"}, {"printer", 0, {.partitions = 2, .answered = 1}, true}};
   node.problems.resize(1);
   node.groups.signs = {{"billing", 1, 1, 1, 1, 1}};
