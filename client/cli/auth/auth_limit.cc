@@ -11,6 +11,7 @@
 #include "client/cli/auth/auth.h"
 #include "client/cli/base/output.h"
 #include "client/cli/base/values.h"
+#include "client/cli/owners/hand_changes.h"
 #include "protocol/base/words.h"
 
 namespace sluice::cli {
@@ -96,6 +97,7 @@ int limit_user(Session& session, const LimitOptions& given) {
   const auto written = auth->change({broker::limit_key(*name), broker::user_key(*name)}, plan, given.dry_run);
   if (!written) return complain_of_auth(session, "cannot change the limits", written.error());
   if (unknown) session.note(fmt::format("warning: there is no user '{}'", *name));
+  warn_if_applied(session, auth->client().admin(), {std::string(broker::kUserPrefix) + *name});
   return report_change(session, given.dry_run,
                        fmt::format("the limits of '{}' are: {}", *name, limits_line(limits, limits)));
 }

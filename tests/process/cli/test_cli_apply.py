@@ -53,6 +53,7 @@ class Changes(ApplyTest):
                       "auth role add admin desk", "config set db.pool=1 --service billing --comment outage",
                       "gateway route set prices --unset limit", "queue delete sluice-gateway.webhook.partner --yes"):
             self.sluice(words)
+        self.assertIn("undoes this", self.ok("auth", "limit", "billing", "--partitions", "99").err)
         changes = {one["name"]: one for one in self.apply(SHOP, "-o", "json").json()["changes"]}
         self.assertEqual(changes["billing/db.pool"]["comment"], "outage")
         self.assertEqual([name for name, one in changes.items() if not one["by"]], ["partner"])
