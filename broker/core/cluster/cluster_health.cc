@@ -37,10 +37,12 @@ void describe_full_groups(const ClusterView& view, NodeId self, ClusterHealth& h
   const auto count =
       std::ranges::count_if(view.groups(), [&](const auto& group) { return lacks_space(view, group.first, self); });
   if (count == 0) return;
-  health.faults.push_back({first->node, "groups_without_space",
-                           fmt::format("{} of {} groups refuse records, because too few of their replicas have room. "
-                                       "`sluice topic delete` and `sluice topic trim` free space.",
-                                       count, view.groups().size())});
+  const bool lacks_leader = std::ranges::any_of(view.groups(), [](const auto& group) { return !group.second.ready; });
+  health.faults.push_back(
+      {first->node, "groups_without_space",
+       fmt::format("{} of {} groups refuse records, because too few of their replicas have room. "
+                   "`sluice topic delete` {} space.",
+                   count, view.groups().size(), lacks_leader ? "frees" : "and `sluice topic trim` free")});
 }
 
 void describe_faults(const ClusterView& view, NodeId node, std::vector<ClusterHealth::Fault>& all) {

@@ -49,6 +49,13 @@ struct Finder {
 
   bool others_serve() const { return node.cluster.members.size() >= kMostVoters; }
 
+  /// A trim needs the partition's leader, and a deletion only the controller.
+  std::string ways_to_delete() const {
+    return node.cluster.without_leader > 0
+               ? "start the nodes that are down, delete topics (`sluice topic delete`)"
+               : "delete topics or old records (`sluice topic delete`, `sluice topic trim`)";
+  }
+
   void disks() {
     const bool apart = !node.journal_dir.empty();
     const storage::DiskSpace* fullest = node.disk ? &*node.disk : nullptr;
@@ -62,8 +69,7 @@ struct Finder {
       room = fullest->free_files < kFewFiles
                  ? fmt::format(" ({} can be made)", phrase::count(fullest->free_files, "more file"))
                  : fmt::format(" ({} of {} are free)", size_text(fullest->free_bytes), size_text(fullest->total_bytes));
-    const char* const remedy =
-        "delete topics or old records (`sluice topic delete`, `sluice topic trim`), or make the disk larger";
+    const std::string remedy = ways_to_delete() + ", or make the disk larger";
     if (std::ranges::any_of(node.shards, &NodeFacts::Shard::disk_full))
       add(Severity::error, "disk_full",
           fmt::format(
@@ -140,7 +146,7 @@ struct Finder {
     if (std::ranges::count(health.faults, "groups_without_space", &ClusterHealth::Fault::code) > 0)
       add(Severity::error, "groups_without_space",
           "too few replicas of some Raft groups have room on their disks: producing is refused, reading goes on",
-          "delete topics or old records (`sluice topic delete`, `sluice topic trim`), or make the full disks larger");
+          ways_to_delete() + ", or make the full disks larger");
     if (node.faults.clock_ahead.count() != 0)
       add(Severity::warning, "clock_wrong", "the clock is a minute or more from those of the other nodes",
           "look at the time service (`timedatectl`); `sluice cluster status` shows the difference");

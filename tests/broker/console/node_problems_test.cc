@@ -37,6 +37,19 @@ std::string codes_of_node(const NodeFacts& node) {
   return all;
 }
 
+TEST(NodeProblems, AFullDiskAdvisesATrimOnlyWhileAllGroupsHaveLeaders) {
+  NodeFacts node = well_node();
+  node.shards[0].disk_full = true;
+  const auto advises_trim = [&node] {
+    std::string all;
+    for (const Problem& problem : find_problems(node)) all += problem.advice;
+    return all.find("sluice topic trim") != std::string::npos;
+  };
+  EXPECT_TRUE(advises_trim());
+  node.cluster.without_leader = 1;
+  EXPECT_FALSE(advises_trim());
+}
+
 struct Threshold {
   const char* code;
   std::function<void(NodeFacts&)> just_well, too_much;
