@@ -87,7 +87,9 @@ struct Command {
 void follow_advice(Scene& scene, const ClusterProblem& problem) {
   constexpr std::string_view kOpening = "`sluice ";
   const std::string& advice = problem.advice;
-  const std::string_view spared = scene.one_in(2) ? "topic delete" : "topic trim";  // either must be enough
+  const bool offers_trim = advice.find("`sluice topic trim`") != std::string::npos;
+  const std::string_view spared =
+      scene.one_in(2) && offers_trim ? "topic delete" : "topic trim";  // either must be enough
   for (std::size_t at = advice.find(kOpening); at != std::string::npos; at = advice.find(kOpening, at)) {
     at += kOpening.size();
     const Command command{scene, problem, advice.substr(at, advice.find('`', at) - at)};
