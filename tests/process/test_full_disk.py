@@ -3,12 +3,14 @@ continue, no acknowledged record is lost, and service resumes.
 """
 import random
 import shutil
+import subprocess
 
 from confluent_kafka import KafkaError, Producer, TopicPartition
 
 import clients
 from applying import ApplyTest
 from broker import wait_until
+from cli import binary
 from native_client import NativeClient
 from small_disk import DISK_BYTES, MIB, SmallDiskTest
 
@@ -104,6 +106,21 @@ class FullDisk(SmallDiskTest):
         self.read_all("kept")
         self.read_all("load")
         self.assertEqual(clients.produce(self.node, "made-when-full", ["x"]), [(0, 0)])
+
+    def test_a_trim_within_a_segment_frees_space(self):
+        clients.create_topic(self.node, "load")
+        self.assertIsNone(self.produce_until_refused("load", 800))
+        self.node.restart()
+        self.fill(leave_bytes=8 * MIB)
+        wait_until(lambda: self.node.log_lines("is full", "producing is refused"), "a line in the log")
+        subprocess.run([binary(), "--broker", str(self.node.data), "topic", "trim", "load", "--before", "790", "--yes"],
+                       check=True, capture_output=True, timeout=clients.LIMIT_S)
+        wait_until(lambda: self.free_bytes() > 70 * MIB, "the trimmed records leave the disk")
+        self.serves_again("load")
+        self.node.kill()
+        self.node.start()
+        self.kept = {(topic, offset): nth for (topic, offset), nth in self.kept.items() if offset >= 790}
+        self.assertEqual(self.read_all("load"), 11)
 
     def patient_load(self, count, fill_at, leave_bytes):
         """An idempotent producer that is willing to wait, while the test fills the disk."""
