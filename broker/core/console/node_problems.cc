@@ -69,7 +69,7 @@ struct Finder {
       room = fullest->free_files < kFewFiles
                  ? fmt::format(" ({} can be made)", phrase::count(fullest->free_files, "more file"))
                  : fmt::format(" ({} of {} are free)", size_text(fullest->free_bytes), size_text(fullest->total_bytes));
-    const std::string remedy = ways_to_delete() + ", or make the disk larger";
+    const std::string remedy = ways_to_delete() + ", remove other programs' files, or make the disk larger";
     if (std::ranges::any_of(node.shards, &NodeFacts::Shard::disk_full))
       add(Severity::error, "disk_full",
           fmt::format(

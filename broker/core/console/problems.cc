@@ -151,7 +151,7 @@ struct ProblemList {
     for (const TopicFigures& topic : figures.topics) bytes += topic.bytes;
     if (node->disk_free_bytes() + 10 * bytes >= node->disk_total_bytes()) return;
     problem.text += fmt::format(". All topics together hold only {}", size_text(bytes));
-    problem.advice = "look for other programs' files on that disk first. Otherwise " + problem.advice;
+    problem.advice = "find out what else fills that disk. Then " + problem.advice;
   }
 
   void limit_services() {

@@ -169,7 +169,7 @@ TEST_F(QueueCauses, ADiskFullOfOtherFilesBlamesNoSmallQueue) {
   const std::vector<Problem> own = {{"disk_full", Problem::Severity::error, "it is full", "trim"}};
   const Problem full = problems_of(all, Access::of_administrator(), &own).at(0);
   EXPECT_EQ(full.text, "it is full. All topics together hold only 0 B");
-  EXPECT_EQ(full.advice, "look for other programs' files on that disk first. Otherwise trim");
+  EXPECT_EQ(full.advice, "find out what else fills that disk. Then trim");
 }
 
 TEST_F(QueueCauses, TheLargestQueuesGetTheProblemsAndTheMetrics) {
