@@ -46,9 +46,7 @@ std::string QueueReader::waiting_work(const Contents& contents) {
   if (std::string lack = unaccounted(contents, resting, *queue); !lack.empty()) return lack;
   if (queue->queue.topics.empty()) return name + " has no topic";
   known_deletions_ = topic.deletions;
-  if (const std::uint64_t lost = queue->queue.jobs.lost; lost > 0) {
-    if (has_always_kept_ && !topic.was_trimmed && !topic.has_limited_bytes)
-      scene_.violate(fmt::format("{} has lost {} jobs despite keep", name, lost));
+  if (queue->queue.jobs.lost > 0) {
     const auto status = scene_.insist("the status", [&] { return scene_.admin.problems(); });
     const auto reports = [this](const ClusterProblem& one) {
       return one.code == "queue_lost" && one.subject == name && one.severity != "notice";
@@ -84,16 +82,29 @@ std::string QueueReader::unaccounted(const Contents& contents, const std::set<st
                                      const QueueDescription& queue) {
   if (known_deletions_ != topic.deletions) first_job_ = topic.ledger.size();
   std::vector<std::size_t> gone;
+  std::uint64_t expired = queue.expired, never_kept = 0;
   for (std::size_t number = 0; number < topic.ledger.size(); ++number) {
     if (workers_.has_done(number) || resting.contains(number)) continue;
+    // A dead job can expire before the segment of its record does.
+    if (contents.contains(number) && workers_.has_tried(number) && expired > 0) {
+      --expired;
+      continue;
+    }
     if (contents.contains(number))
       return fmt::format("record {} is in the topic, and {} does not run it", number, name);
+    if (number < first_job_ && number >= topic.first_of_this_life) ++never_kept;
     if (number < first_job_ || topic.ledger[number].fate != Written::Fate::acknowledged) continue;
     if (is_for_tomorrow(number) && !topic.has_limited_bytes)
       return fmt::format("the delayed job {} of {} is gone", number, name);
     gone.push_back(number);
   }
-  if (gone.size() <= queue.queue.jobs.lost + queue.expired) return {};
+  const bool keeps_all = has_always_kept_ && !topic.was_trimmed && !topic.has_limited_bytes;
+  // A follower may have compacted records before the queue got their topic.
+  if (keeps_all && queue.queue.jobs.lost > never_kept)
+    scene_.violate(fmt::format("{} has lost {} jobs despite keep", name, queue.queue.jobs.lost));
+  if (keeps_all && !gone.empty())
+    return fmt::format("the jobs {} of {} are gone despite keep", fmt::join(gone, ", "), name);
+  if (gone.size() <= queue.queue.jobs.lost + expired) return {};
   return fmt::format("the jobs {} of {} are gone, and it counts {} as lost and {} as expired", fmt::join(gone, ", "),
                      name, queue.queue.jobs.lost, queue.expired);
 }

@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <map>
 
 namespace sluice::client::sim::combined {
@@ -35,6 +36,13 @@ void GroupReader::restart_after(Nanos time) {
 }
 
 std::string GroupReader::waiting_work(const Contents& contents) { return unseen(contents, seen_, "checked groups"); }
+
+std::string GroupReader::uncommitted_work() {
+  const auto group = scene_.insist(
+      "describing " + name, [this] { return scene_.admin.describe_group(name); }, ErrorCode::unknown_group);
+  const auto lags = [](const GroupPartition& at) { return at.lag() > 0; };
+  return group && std::ranges::none_of(group->partitions, lags) ? "" : name + " does not commit its records";
+}
 
 // ---- Views ----
 

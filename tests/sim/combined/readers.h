@@ -24,6 +24,8 @@ class Reader {
   virtual void restart_after(Nanos time) = 0;
   /// Names some work that the reader has not done; empty: there is none. It may run the world.
   virtual std::string waiting_work(const Contents& contents) = 0;
+  /// The same for work that it has done, but has not told the broker of.
+  virtual std::string uncommitted_work() { return {}; }
 
   Topic& topic;
   const std::string name;
@@ -42,6 +44,7 @@ class GroupReader final : public Reader {
   void step() override;
   void restart_after(Nanos time) override;
   std::string waiting_work(const Contents& contents) override;
+  std::string uncommitted_work() override;
 
  private:
   Program program_{scene_, topic, name};

@@ -53,9 +53,12 @@ void Scene::repeat(const std::string& what, const std::function<const Error*()>&
     const Error* const error = attempt();
     if (error == nullptr) return;
     log_info("---- {} ms: {} fails: {}", now() / 1ms, what, error->message);
+    attempts_end_ = now() + 4s;  // as long as a storm
     if (!is_passing(*error) || now() >= end) violate(fmt::format("{} fails: {}", what, error->text()));
   }
 }
+
+void Scene::outwait_failed_attempts() { run_for(attempts_end_ - now()); }
 
 // ---- Nodes ----
 

@@ -77,6 +77,9 @@ class Scene final : public broker::sim::Fleet {
     });
     return outcome;
   }
+  /// An attempt without an answer may still take effect, for example at a node that wakes from a pause. So call this
+  /// before a command that undoes an earlier one.
+  void outwait_failed_attempts();
 
   Client client;  ///< the operator's
   Admin admin;
@@ -92,6 +95,7 @@ class Scene final : public broker::sim::Fleet {
   const CallsBack calls_back_{this};
   std::vector<std::shared_ptr<SimRuntime>> runtimes_;
   std::list<std::function<bool()>> calls_;
+  SteadyTime attempts_end_{0};
 };
 
 }  // namespace sluice::client::sim::combined

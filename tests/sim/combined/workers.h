@@ -29,7 +29,8 @@ class Workers {
   /// The workers stay connected, and take no more jobs until their restart.
   void hang() { hangs_ = true; }
   bool awaits_answers() const { return unanswered_ > 0; }
-  /// These two take a place in the topic's ledger.
+  // These take a place in the topic's ledger.
+  bool has_tried(std::size_t number) const { return seen_.contains(number); }
   bool has_done(std::size_t number) const { return seen_.contains(number) && seen_.at(number).done; }
   bool is_confirmed_done(std::size_t number) const { return has_done(number) && seen_.at(number).confirmed_done; }
 

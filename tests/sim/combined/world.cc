@@ -150,6 +150,7 @@ void World::revoke_right(Topic& topic) {
   topic.was_revoked = true;
   (void)scene_.insist("revoking a right", [&] { return scene_.admin.write_auth({{rule_key(rule), std::nullopt}}); });
   scene_.run_for(scene_.between(0ms, 2s));
+  scene_.outwait_failed_attempts();
   (void)scene_.insist("granting a right",
                       [&] { return scene_.admin.write_auth({{rule_key(rule), encode_row(rule)}}); });
 }

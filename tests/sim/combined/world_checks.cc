@@ -92,6 +92,13 @@ void World::neglect(QueueReader& queue) {
 
 /// An alert opens if two answers have a problem, one round apart. The nodes restart one after the other, under traffic.
 void World::restart_as_planned() {
+  // Retention may delete records before their commit, which is a problem also without a restart.
+  for (const auto& reader : readers_)
+    scene_.run_until(kMovesWithin, [&] {
+      std::string work = reader->uncommitted_work();
+      if (!work.empty()) scene_.run_for(300ms);
+      return work;
+    });
   std::set<std::string> open;
   for (const ClusterProblem& problem : problems()) open.insert(alert_of(problem));
   scene_.traffic = Scene::Traffic::steady;

@@ -13,6 +13,12 @@ namespace {
 constexpr Nanos kFreedWithin = 10s;
 constexpr std::uint64_t kLeastRoomBytes = 2U << 20, kMostRoomBytes = 3U << 20;
 
+bool has_all_bulk(const Machine& machine) {
+  for (std::int32_t nth = 0; nth < kBulkPartitions; ++nth)
+    if (broker::sim::replica_on(*machine.life(), {kBulk, PartitionIndex(nth)}).replica == nullptr) return false;
+  return true;
+}
+
 }  // namespace
 
 /// Other nodes acknowledge writes during the pause, and a read waits for its end.
@@ -52,17 +58,16 @@ void World::fill_disks() {
 void World::run_neighbours() {
   write_bulk(kMostRoomBytes);
   std::vector<Machine*> shared;
-  for (Machine* const machine : scene_.running()) {
-    bool has_all = true;  // otherwise the topic's deletion can't free enough
-    for (std::int32_t nth = 0; nth < kBulkPartitions; ++nth)
-      has_all &= broker::sim::replica_on(*machine->life(), {kBulk, PartitionIndex(nth)}).replica != nullptr;
-    if (has_all && (shared.empty() || !scene_.one_in(3))) shared.push_back(machine);
-  }
+  for (Machine* const machine : scene_.running())
+    if (has_all_bulk(*machine) && (shared.empty() || !scene_.one_in(3))) shared.push_back(machine);
   scene_.run_for(scene_.between(0ms, 1500ms));
   for (const Machine* const machine : shared) scene_.count("neighbours", machine->host());
   for (const SteadyTime end = scene_.now() + scene_.between(10ms, 3s); scene_.ok() && scene_.now() < end;
        scene_.run_for(10ms))
     for (Machine* const machine : shared) machine->store().set_capacity(machine->store().used_bytes());
+  // The other program also got the space of replicas that moved away. Only the removal of its files can free that.
+  for (Machine* const machine : shared)
+    if (!has_all_bulk(*machine)) machine->store().set_capacity(0);
 }
 
 void World::shrink_disks() {
