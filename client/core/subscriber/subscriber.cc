@@ -215,7 +215,8 @@ void Subscriber::Impl::join(const pb::Subscribed::Partition& told, bool by_itsel
     part->high_watermark = told.high_watermark();
     paused = part->paused;
     part->sated = false;
-    if (!known) part->taken = told.offset();
+    // A partition that joined during a change of its leader has no position yet.
+    if (!known || (part->fetched < 0 && part->taken < 0)) part->taken = told.offset();
   }
   part->streaming = false;
   part->memory = told.storage() == pb::STORAGE_MEMORY;
