@@ -185,7 +185,8 @@ Offset QueueLeader::read_for_trim(Offset before) {
     doomed_below_ = std::max(doomed_below_, readable);
     wake();
   }
-  return applied_->next < readable ? applied_->next : before;
+  // Most open transactions end within the time that a trim waits.
+  return std::min(applied_->next, before);
 }
 
 /// Retention waits for the reader. So this gives up what would stop the reader, and what retention would delete anyway.
