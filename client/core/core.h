@@ -92,6 +92,8 @@ struct Core : std::enable_shared_from_this<Core> {
   const std::shared_ptr<Standings> standings = std::make_shared<Standings>(*runtime);
   /// The marks of the values that each Config refuses (protocol/platform/refusal_mark.h). The loop's thread.
   std::map<const void*, std::vector<std::string>> refused_settings;
+  /// The creations and deletions under way, by topic. A deletion has a function that sends it at once. The loop's thread.
+  std::multimap<std::string, std::function<void()>> topic_changes;
   /// Those that are not over, oldest first. The loop's thread.
   std::vector<std::shared_ptr<sluice_transactions::Transaction::Impl>> transactions;
   /// Those that have not ended. The loop's thread.

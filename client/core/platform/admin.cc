@@ -148,6 +148,65 @@ struct AskingUsage : std::enable_shared_from_this<AskingUsage> {
   std::vector<TopicUsage> topics = {};
 };
 
+/// One delete_topic() call. It deletes by id, because a paused node may carry the request out after the call has
+/// timed out, when the name has a new topic. The loop's thread.
+struct DeletingTopic : std::enable_shared_from_this<DeletingTopic> {
+  /// Sends the name in place of the id, to keep the order with a creation of this client.
+  void hurry() {
+    meets_creation = true;
+    if (!is_sent) remove({});
+  }
+  void look_up() {
+    if (meets_creation) return;
+    auto layout = std::make_shared<pb::Layout>();
+    layout->add_names(name);
+    Cluster::Question question{FrameKind::layout, layout, true, deadline};
+    question.first_asked = core->runtime->clock().steady() - std::chrono::hours(1);  // so it waits for no leaders
+    core->cluster.ask(
+        Cluster::Addressee{}, std::move(question), [self = shared_from_this()](Result<native::Frame> answer) {
+          if (self->meets_creation) return;
+          if (!answer) return self->done(answer.error());
+          pb::LayoutReply reply;
+          if (auto parsed = parse_header(*answer, reply); !parsed) return self->done(to_public(parsed.error()));
+          if (reply.errors_size() != 0 && to_public(reply.errors(0)).code == ErrorCode::unknown_topic)
+            return self->done(to_public(reply.errors(0)));
+          self->remove(reply.topics_size() != 0 ? std::string(reply.topics(0).topic_id()) : std::string());
+        });
+  }
+  /// Without an id it sends the name, so that a refusal names the topic and the missing right.
+  void remove(const std::string& id) {
+    is_sent = true;
+    auto question = std::make_shared<pb::DeleteTopic>();
+    id.empty() ? question->set_name(name) : question->set_topic_id(id);
+    question->set_timeout_ms(timeout_ms);
+    core->cluster.ask(
+        FrameKind::delete_topic, question, false, deadline,
+        [self = shared_from_this(), by_id = !id.empty()](Result<native::Frame> answer) {
+          if (answer) return self->done(Result<void>());
+          const ErrorCode code = answer.error().code;
+          if (by_id && !self->meets_creation && code == ErrorCode::unauthorized) return self->remove({});
+          if (code != ErrorCode::unknown_topic_id) return self->done(answer.error());
+          if (self->meets_creation)
+            return self->done(make_error(ErrorCode::unknown_topic, "there is no topic '" + self->name + "'"));
+          self->is_sent = false;
+          // The node lags, or somebody else was faster.
+          constexpr Nanos kPause = std::chrono::milliseconds(50);
+          Clock& clock = self->core->runtime->clock();
+          if (clock.steady() + kPause >= self->deadline)
+            return self->done(
+                make_error(ErrorCode::timed_out, "the node did not learn the topic's present id in time", true));
+          clock.call_after(kPause, [self] { self->look_up(); });
+        });
+  }
+
+  std::shared_ptr<Core> core;
+  std::string name;
+  SteadyTime deadline{0};
+  std::uint32_t timeout_ms = 0;
+  bool is_sent = false, meets_creation = false;
+  UniqueFunction<void(Result<void>)> done;
+};
+
 }  // namespace
 
 Pending<TopicInfo> Admin::create_topic(TopicSpec spec, Timeout timeout) const {
@@ -165,12 +224,31 @@ Pending<TopicInfo> Admin::create_topic(TopicSpec spec, Timeout timeout) const {
     into->set_name(setting.name);
     into->set_value(setting.value);
   }
-  const auto read = [](const pb::TopicCreated& reply) { return Result<TopicInfo>(to_info(reply.topic())); };
-  if (std::ranges::all_of(spec.first_offsets, [](std::int64_t offset) { return offset == 0; }))
-    return impl_->ask<TopicInfo, pb::TopicCreated>(FrameKind::create_topic, question, false, timeout, read);
-  *question->mutable_first_offsets() = spec.first_offsets;
-  return impl_->ask<TopicInfo, pb::TopicCreated>(FrameKind::create_topic, question, false, timeout, read,
-                                                 native::kFeatureFirstOffsets);
+  std::uint64_t features = 0;
+  if (std::ranges::any_of(spec.first_offsets, [](std::int64_t offset) { return offset != 0; })) {
+    *question->mutable_first_offsets() = spec.first_offsets;
+    features = native::kFeatureFirstOffsets;
+  }
+  auto pending = impl_->core->pending<TopicInfo>();
+  impl_->core->post(
+      [core = impl_->core, name = std::move(spec.name), question, timeout, features, done = pending.finisher()] {
+        std::vector<std::function<void()>> deletions;
+        for (auto [at, last] = core->topic_changes.equal_range(name); at != last; ++at)
+          if (at->second) deletions.push_back(at->second);
+        for (const auto& hurry : deletions) hurry();
+        const auto entry = core->topic_changes.emplace(name, nullptr);
+        core->cluster.ask(Cluster::Addressee{},
+                          {FrameKind::create_topic, question, false, core->deadline(timeout), features},
+                          [core, entry, done](Result<native::Frame> answer) {
+                            core->topic_changes.erase(entry);
+                            if (!answer) return done(answer.error());
+                            pb::TopicCreated reply;
+                            if (auto parsed = parse_header(*answer, reply); !parsed)
+                              return done(to_public(parsed.error()));
+                            done(to_info(reply.topic()));
+                          });
+      });
+  return pending;
 }
 
 Pending<std::vector<TopicInfo>> Admin::list_topics(std::vector<std::string> names_and_patterns, Timeout timeout) const {
@@ -258,11 +336,25 @@ Pending<void> Admin::grow_topic(std::string name, std::uint32_t partitions, bool
 
 Pending<void> Admin::delete_topic(std::string name, Timeout timeout) const {
   if (!impl_) return kNoAdmin;
-  auto question = std::make_shared<pb::DeleteTopic>();
-  question->set_name(name);
-  question->set_timeout_ms(timeout_field(*impl_->core, timeout));
-  return impl_->ask<void, pb::Done>(FrameKind::delete_topic, question, false, timeout,
-                                    [](const pb::Done&) { return Result<void>(); });
+  auto pending = impl_->core->pending<void>();
+  impl_->core->post([core = impl_->core, name = std::move(name), timeout, done = pending.finisher()] {
+    const auto call = std::make_shared<DeletingTopic>();
+    call->core = core;
+    call->name = name;
+    call->deadline = core->deadline(timeout);
+    call->timeout_ms = timeout_field(*core, timeout);
+    const auto [first, last] = core->topic_changes.equal_range(name);
+    const bool follows_creation = std::any_of(first, last, [](const auto& other) { return !other.second; });
+    const auto entry = core->topic_changes.emplace(name, [weak = std::weak_ptr(call)] {
+      if (const auto alive = weak.lock()) alive->hurry();
+    });
+    call->done = [core, entry, done](Result<void> outcome) {
+      core->topic_changes.erase(entry);
+      done(std::move(outcome));
+    };
+    follows_creation ? call->hurry() : call->look_up();
+  });
+  return pending;
 }
 
 Pending<std::vector<RecordsDeleted>> Admin::delete_records(std::vector<DeleteBefore> parts, Timeout timeout) const {

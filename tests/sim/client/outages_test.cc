@@ -206,6 +206,32 @@ TEST_F(ClientOutages, LargeRequestsAndRepliesWaitForAProgramThatPauses) {
   }
 }
 
+TEST_F(ClientOutages, ADeletionThatTimedOutSparesTheNextTopicOfItsName) {
+  add_nodes(1);
+  create("t", 1);
+  const Process& process = add_process();
+  ASSERT_TRUE(outcome_of(process.client.admin().ping()));
+  network_.block(process.owner(), machines_.front().owner());
+  EXPECT_FALSE(outcome_of(process.client.admin().delete_topic("t", 100ms)));
+  ASSERT_TRUE(outcome_of(admin().delete_topic("t")));
+  EXPECT_EQ(outcome_of(admin().delete_topic("t")).error().code, ErrorCode::unknown_topic);
+  create("t", 1);
+  network_.unblock(process.owner(), machines_.front().owner());
+  run_for(5s);
+  EXPECT_NE(view().find("t"), nullptr);
+}
+
+TEST_F(ClientOutages, CreationsAndDeletionsKeepTheirOrderWithoutAWait) {
+  add_nodes(1);
+  create("t", 1);
+  admin().delete_topic("t").forget();
+  EXPECT_TRUE(outcome_of(admin().create_topic({.name = "t"})));
+  admin().create_topic({.name = "u"}).forget();
+  EXPECT_TRUE(outcome_of(admin().delete_topic("u")));
+  run_for(1s);
+  EXPECT_TRUE(view().find("t") != nullptr && view().find("u") == nullptr);
+}
+
 TEST_F(ClientOutages, APingOutlivesItsConnection) {
   add_nodes(1);
   ASSERT_TRUE(outcome_of(admin().ping()));

@@ -139,7 +139,6 @@ void Topic::delete_and_create() {
   first_of_this_life = SIZE_MAX;
   (void)scene_.insist("deleting " + name, [&] { return scene_.admin.delete_topic(name); }, ErrorCode::unknown_topic);
   scene_.run_for(scene_.between(0ms, 500ms));
-  scene_.outwait_failed_attempts();
   create();
 }
 
