@@ -10,11 +10,22 @@ namespace {
 constexpr std::size_t kReclaimedALook = 512;
 constexpr Offset kBehindAllRecords{INT64_MAX};
 constexpr std::uint64_t kLooksBetweenTrimChecks = 5;
+
+/// A crash can leave files that a log removes only at its first use. That blocks, so the partitions take turns.
+void remove_some_leftovers(const Replica& replica, std::uint64_t look) {
+  constexpr std::size_t kLogsALook = 128;
+  if (replica.stopped() || replica.held() || replica.recovering()) return;
+  const std::size_t turns = replica.partitions().size() / kLogsALook + 1;
+  for (const auto& [id, partition] : replica.partitions())
+    if (look++ % turns == 0 && partition->log) partition->log->remove_leftovers();
+}
 }  // namespace
 
 void Reclaimer::look() {
   if (!context_.disk_exhausted) round_.clear();
   if (++looks_ % kLooksBetweenTrimChecks == 0) find_unfinished_trims();
+  if (context_.disk_full())
+    for (const auto& replica : replicas_) remove_some_leftovers(*replica, looks_);
   if (!ask_) return;
   if (context_.disk_exhausted && round_.empty()) begin_round();
   left_ = kReclaimedALook;

@@ -71,9 +71,16 @@ bool Shard::continue_copy(std::unique_ptr<Copier>& copier) {
   const bool copied = outcome == Copier::Outcome::copied;
   ++(copied ? context_.counters.copies : context_.counters.abandoned_copies);
   const Replica::Legacy legacy = replica(group)->legacy();
+  std::vector<PartitionId> with_garbage;
+  for (const auto& [id, partition] : replica(group)->partitions())
+    if (copied && partition->log && partition->log->has_garbage()) with_garbage.push_back(id);
   finished_checkpointer_.reset();
   if (auto opened = open(group, outcome == Copier::Outcome::abandoned ? &legacy : nullptr); !opened)
     fatal({opened.error().code, fmt::format("opening group {} again: {}", group.value, opened.error().message)});
+  // The new logs would remove the old segments only at their first use, which may never come after a trim.
+  for (const PartitionId& id : with_garbage)
+    if (const Partition* const partition = dead_ ? nullptr : replica(group)->find(id))
+      partition->log->remove_leftovers();
   return true;
 }
 

@@ -193,6 +193,20 @@ TEST_F(FullDisks, CompactionFreesAFollowerThatHasStopped) {
   EXPECT_EQ(outcome(), "");
 }
 
+TEST_F(FullDisks, ATrimThatArrivesWithACopyFreesItsSegments) {
+  form({100, 100, 100});
+  put_keys("clicks", 100, 50'000);
+  run_for(3s);
+  die(*machines_[0]);
+  const std::uint64_t before = machines_[0]->store().used_bytes();
+  put_keys("clicks", 60, 50'000);
+  trim_topic();
+  run_for(3s);
+  machines_[0]->boot();
+  await([&] { return machines_[0]->store().used_bytes() + (3U << 20) < before ? "" : "the segments stay"; });
+  EXPECT_EQ(outcome(), "");
+}
+
 TEST_F(FullDisks, ANodeJoins) {
   form({8, 8, 100});
   fill();
