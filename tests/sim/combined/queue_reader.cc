@@ -94,7 +94,7 @@ std::string QueueReader::unaccounted(const Contents& contents, const std::set<st
       return fmt::format("record {} is in the topic, and {} does not run it", number, name);
     if (number < first_job_ && number >= topic.first_of_this_life) ++never_kept;
     if (number < first_job_ || topic.ledger[number].fate != Written::Fate::acknowledged) continue;
-    if (is_for_tomorrow(number) && !topic.has_limited_bytes)
+    if (is_for_tomorrow(number) && !topic.has_limited_bytes && !topic.ledger[number].was_open_at_trim)
       return fmt::format("the delayed job {} of {} is gone", number, name);
     gone.push_back(number);
   }

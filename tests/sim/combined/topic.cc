@@ -84,6 +84,7 @@ void Topic::end_transaction() {
     if (commits && !ended && ended.error().code == ErrorCode::outcome_unknown) return;
     for (std::size_t number = first_open_; number < ledger.size(); ++number)
       ledger[number].fate = commits && ended ? Written::Fate::acknowledged : Written::Fate::aborted;
+    if (commits && ended) first_of_last_commit_ = first_open_;
     scene_.count(commits && ended ? "commits" : "aborts",
                  fmt::format("{} to {} of {}", first_open_, ledger.size() - 1, name));
   });
@@ -159,9 +160,11 @@ std::vector<OffsetAnswer> Topic::offsets_at(Position position) {
 
 void Topic::trim() {
   was_trimmed = true;
+  const std::size_t first_unmarked = first_of_last_commit_;
   std::vector<DeleteBefore> parts;
   for (const OffsetAnswer& end : offsets_at(Position::end()))
     parts.push_back({end.partition, std::max<std::int64_t>(0, end.offset - scene_.below(6))});
+  for (Written& record : std::span(ledger).subspan(first_unmarked)) record.was_open_at_trim = transactional_;
   scene_.count("trims", name);
   (void)scene_.insist("trimming " + name, [&] { return scene_.admin.delete_records(parts); });
 }

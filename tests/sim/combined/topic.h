@@ -22,7 +22,8 @@ struct Written {
   bool is_tombstone = false;
   std::int64_t due_ms = -1;
   Fate fate = Fate::unknown;
-  Published place = {};  ///< a transaction does not learn it
+  Published place = {};           ///< a transaction does not learn it
+  bool was_open_at_trim = false;  ///< its transaction may have lacked its marker then, so no queue could read it
 };
 
 struct Stored {
@@ -80,7 +81,7 @@ class Topic {
   Producer producer_;
   std::optional<TransactionWriter> writer_;
   std::optional<Transaction> open_;
-  std::size_t first_open_ = 0, calls_ = 0;
+  std::size_t first_open_ = 0, first_of_last_commit_ = 0, calls_ = 0;
   SteadyTime open_until_{0};
 };
 
