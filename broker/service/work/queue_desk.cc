@@ -89,6 +89,7 @@ void QueueDesk::set_partitions(const WorkSessionKey& key, WorkedPartitions parti
 void QueueDesk::depart(const WorkSessionKey& key, WorkerDeparture how, UniqueFunction<void()> done) {
   Worker* const worker = find(key);
   if (worker == nullptr) return done();
+  const WorkedPartitions own = worker->crew->first;
   leave_crew(*worker);
   workers_.erase(key.worker);
   const auto waiting = std::make_shared<std::pair<std::size_t, UniqueFunction<void()>>>(1, std::move(done));
@@ -100,7 +101,7 @@ void QueueDesk::depart(const WorkSessionKey& key, WorkerDeparture how, UniqueFun
     if (how == WorkerDeparture::stopped || leader.jobs_of(key.worker) == 0) continue;
     if (how == WorkerDeparture::closed)
       leader.leases().worker_left(key.worker, leader.now());
-    else
+    else if (key.kind == WorkerKind::kafka || own.contains(partition))  // other leases came over another connection
       leader.leases().connection_ended(key.worker, leader.now());
     ++waiting->first;
     leader.commit(count_down);
