@@ -51,9 +51,7 @@ class Run {
     const auto done = carry_out(*plan, lock_);
     const int status = show_json(*plan, done.ok());
     if (!done)
-      return fail(
-          "the apply has stopped, and the same command completes it once the cause is gone once this error is resolved",
-          done.error());
+      return fail("the apply has stopped, and the same command completes it once the cause is gone", done.error());
     if (options_.quiet) return status;
     for (std::size_t nth = 0; nth < std::min(plan->hints.size(), kMostHints); ++nth)
       plan->hints[nth](session_, client_);
