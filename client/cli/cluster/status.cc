@@ -247,6 +247,8 @@ int status(Session& session, const StatusOptions& given) {
   ToldStatus told{std::move(*cluster), {}};
   if (answer) {
     told.report = problems_for_status(listed.get(), *answer);
+    // The client may have changed nodes since its first question, because a full node sends its clients away.
+    if (told.report.node != 0) told.cluster.connected_node = told.report.node;
     told.status = std::move(answer->status);
     told.telemetry_bytes = answer->telemetry_bytes;
     told.telemetry_budget_bytes = answer->telemetry_budget_bytes;
