@@ -3,6 +3,8 @@ export { BucketPage, BucketsPage } from "./pages/buckets";
 export { GatewayRoutePage } from "./pages/gateway_route";
 export { GatewaysPage } from "./pages/gateways";
 export { ImagesPage } from "./pages/images";
+export { LocksPage } from "./pages/locks";
 export { LogsPage } from "./pages/logs";
 export { TracePage } from "./pages/trace";
 export { TracesPage } from "./pages/traces";
+export { TransactionPage, TransactionsPage } from "./pages/transactions";

@@ -5,7 +5,6 @@ import { ChangesPage } from "./pages/changes";
 import { ClientsPage } from "./pages/clients";
 import { GroupPage } from "./pages/group";
 import { GroupsPage } from "./pages/groups";
-import { LocksPage } from "./pages/locks";
 import { NodesPage } from "./pages/nodes";
 import { OverviewPage } from "./pages/overview";
 import { QueuePage } from "./pages/queue";
@@ -14,7 +13,6 @@ import { ServicePage, ServicesPage } from "./pages/services";
 import { SettingsPage } from "./pages/settings";
 import { TopicPage } from "./pages/topic";
 import { TopicsPage } from "./pages/topics";
-import { TransactionPage, TransactionsPage } from "./pages/transactions";
 import { deferred } from "./parts/deferred";
 import type { Entry } from "./parts/navigation";
 
@@ -29,7 +27,7 @@ export const SECTIONS: Section[] = [
   { area: "Messaging", name: "Topics", icon: "topics", key: "2", pages: { topics: [TopicsPage], topic: [TopicPage, "name"], records: [TopicPage, "topic"] } },
   { area: "Messaging", name: "Groups", icon: "groups", key: "3", pages: { groups: [GroupsPage], group: [GroupPage, "id"] } },
   { area: "Messaging", name: "Queues", icon: "queues", pages: { queues: [QueuesPage], queue: [QueuePage, "name"] } },
-  { area: "Messaging", name: "Transactions", icon: "transactions", pages: { transactions: [TransactionsPage], transaction: [TransactionPage, "id"] } },
+  { area: "Messaging", name: "Transactions", icon: "transactions", pages: { transactions: [deferred("TransactionsPage")], transaction: [deferred("TransactionPage"), "id"] } },
   { area: "Messaging", name: "Buckets", icon: "buckets", pages: { buckets: [deferred("BucketsPage")], bucket: [deferred("BucketPage"), "name"] } },
 
   { area: "Platform", name: "Services", icon: "services", key: "4", pages: { services: [ServicesPage], service: [ServicePage, "name"] } },
@@ -37,7 +35,7 @@ export const SECTIONS: Section[] = [
   { area: "Platform", name: "Logs", icon: "logs", pages: { logs: [deferred("LogsPage")] } },
   { area: "Platform", name: "Traces", icon: "traces", pages: { traces: [deferred("TracesPage")], trace: [deferred("TracePage"), "id"] } },
   { area: "Platform", name: "Configuration", icon: "configuration", key: "5", pages: { config: [SettingsPage], settings: [SettingsPage] } },
-  { area: "Platform", name: "Locks", icon: "locks", pages: { locks: [LocksPage] } },
+  { area: "Platform", name: "Locks", icon: "locks", pages: { locks: [deferred("LocksPage")] } },
   { area: "Platform", name: "Gateways", icon: "gateways", pages: { gateways: [deferred("GatewaysPage"), "set"], route: [deferred("GatewayRoutePage"), "set"] } },
 
   { area: "Cluster", name: "Changes", icon: "changes", key: "6", pages: { changes: [ChangesPage] } },
