@@ -42,12 +42,12 @@ class DevTest(unittest.TestCase):
         """Returns the arguments that `./dev build` gave to cmake."""
         (checkout / "calls").unlink(missing_ok=True)
         subprocess.run([checkout / "dev", "build"], check=True, capture_output=True, timeout=60,
-                       env={**os.environ, "PATH": f"{self.scratch}:{os.environ['PATH']}"})
+                       env={**os.environ, "SLUICE_PRESET": "", "PATH": f"{self.scratch}:{os.environ['PATH']}"})
         return (checkout / "calls").read_text().split()
 
     def run_broker(self, *flags, broken="", errors=subprocess.PIPE):
         return subprocess.run([self.checkout / "dev", "run", "--shards", "1", *flags], stdout=subprocess.PIPE, stderr=errors, text=True,
-                              env={**os.environ, "PATH": f"{self.scratch}:{os.environ['PATH']}", "BREAK": broken})
+                              env={**os.environ, "SLUICE_PRESET": "", "PATH": f"{self.scratch}:{os.environ['PATH']}", "BREAK": broken})
 
     def test_run_shows_its_progress_on_a_terminal_and_says_what_it_built(self):
         reading, writing = pty.openpty()
