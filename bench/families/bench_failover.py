@@ -103,18 +103,19 @@ def keep_writing(site: cluster_site.Site, probes: Probes) -> None:
         time.sleep(EVERY_S)
 
 
-def measure(rounds: int) -> list[Figure]:
+def measure(rounds: int, with_faulty_disks: bool) -> list[Figure]:
     with cluster() as site:
         site.join()
         site.sluice("topic", "create", "bench", "--partitions", str(PARTITIONS))
         probes = Probes(site.nodes)
         figures = pause_figures(site, probes, rounds, faults_of(site))
-        site.allow_faults()
-        figures += pause_figures(site, probes, rounds, {"a hung disk": (lambda node: site.faulty(node, "disk_slow", hangs=True), 3000)})
-        for node in site.nodes:
-            node.set_faults(sync_ms=10)
-        threading.Thread(target=keep_writing, args=(site, probes), daemon=True).start()
-        figures += pause_figures(site, probes, rounds, {"a drain under load, syncs of 10 ms": (site.drained, 100)})
+        if with_faulty_disks:
+            site.allow_faults()
+            figures += pause_figures(site, probes, rounds, {"a hung disk": (lambda node: site.faulty(node, "disk_slow", hangs=True), 3000)})
+            for node in site.nodes:
+                node.set_faults(sync_ms=10)
+            threading.Thread(target=keep_writing, args=(site, probes), daemon=True).start()
+            figures += pause_figures(site, probes, rounds, {"a drain under load, syncs of 10 ms": (site.drained, 100)})
         probes.over = True
     return figures
 
@@ -170,6 +171,9 @@ def read_figures(options: argparse.Namespace) -> list[Figure]:
 
 
 def run(options: argparse.Namespace) -> Table:
+    figures = cluster_site.as_router(lambda: measure(options.rounds, with_faulty_disks=not options.against))
+    if not options.against:  # older releases stall on full disks
+        figures += cluster_site.as_router(election_figures) + [bench_full_disks.figure(options.rounds)] + read_figures(options)
     return Table("failover", "from the last acknowledgement of a group to the next", [
         f"{FAILURES_A_ROUND * options.rounds} failures of each kind, of each node in turn. The figures are over all groups that the node has led.",
         "A probe sends each node a record for every group every 5 ms. Three nodes with two shards share the cores and one disk.",
@@ -177,4 +181,4 @@ def run(options: argparse.Namespace) -> Table:
         f"On noisy machines, each node gets SIGSTOP for {STALL_S} s in every {STALL_EVERY_S} s.",
         "The full disks are three file systems of 300 MiB. That time runs from the start of `sluice topic delete`.",
         f"One consumer reads {LOG_MIB} MiB from a single node. Its peer is release 0.2.0, which checks no CRC.",
-    ], cluster_site.as_router(lambda: measure(options.rounds)) + cluster_site.as_router(election_figures) + [bench_full_disks.figure(options.rounds)] + read_figures(options))
+    ], figures)
