@@ -78,7 +78,8 @@ std::optional<std::int64_t> due_time_of(const RecordView& record) {
 /// FNV-1a. Two keys with the same hash only share their line.
 std::uint64_t job_key_of(ByteSpan key) {
   std::uint64_t hash = 0xcbf29ce484222325ULL;
-  for (const std::byte byte : key) hash = (hash ^ static_cast<std::uint64_t>(byte)) * 0x100000001b3ULL;
+  for (const std::byte byte : key.first(std::min(key.size(), kMostHashedKeyBytes)))
+    hash = (hash ^ static_cast<std::uint64_t>(byte)) * 0x100000001b3ULL;
   return std::max<std::uint64_t>(hash, 1);
 }
 

@@ -29,6 +29,8 @@ std::optional<std::int64_t> due_time_of(const RecordView& record);
 
 /// The hash is stored, so it must never change. It is not 0.
 std::uint64_t job_key_of(ByteSpan key);
+/// job_key_of() looks at no more of a key, so a leader need not keep a huge one in memory.
+inline constexpr std::size_t kMostHashedKeyBytes = 1U << 20;
 
 class JobIntake {
  public:

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "broker/core/queues/job_intake.h"
 #include "protocol/base/record_stream.h"
 
 namespace sluice::broker {
@@ -21,6 +22,18 @@ SharedBytes build_part_at(BatchBuilder& builder, Offset base, LeaderEpoch epoch)
   std::vector<std::byte> bytes = builder.build();
   stamp_batch(bytes, base, epoch);
   return SharedBytes::take(std::move(bytes));
+}
+
+std::size_t bytes_of_fields(const RecordView& record) {
+  return record.key.value_or(ByteSpan()).size() + record.value.value_or(ByteSpan()).size() + record.headers.size();
+}
+
+/// Adds only what the leader needs to schedule the job.
+void add_stand_in(BatchBuilder& part, const RecordView& record) {
+  std::optional<ByteSpan> key = record.key;
+  if (key) key = key->first(std::min(key->size(), kMostHashedKeyBytes));
+  const std::string due = std::to_string(due_time_of(record).value_or(-1));  // a bad time stays bad
+  part.add(record.timestamp_ms, key, std::nullopt, {{std::string(kDueHeader), due}});
 }
 
 /// Returns the first records from `from` on. The first part also checks the rest.
@@ -42,8 +55,7 @@ Result<LargeBatchPart> part_of_large_batch(const SharedBytes& batch, const Batch
     if (stream->unpacked_bytes() > kMostJobBatchBytes)
       return fail(Errc::too_large, fmt::format("it unpacks to more than {} MiB", kMostJobBatchBytes >> 20));
     if (record.offset < from) continue;
-    const bool packs =
-        lone == LoneValue::dropped && has_values && record.value && record.value->size() >= kLargePartBytes;
+    const bool packs = lone == LoneValue::dropped && has_values && bytes_of_fields(record) >= kLargePartBytes;
     if (part.uncompressed_bytes() + static_cast<std::size_t>(part.count()) * sizeof(RecordView) >= kLargePartBytes ||
         (packs && part.count() > 0))
       end = std::min(end, record.offset);
@@ -54,7 +66,10 @@ Result<LargeBatchPart> part_of_large_batch(const SharedBytes& batch, const Batch
     if (!headers) return fail(headers.error());
     if (record.offset >= end) continue;
     part.skip(record.offset.value - from.value - part.offsets());
-    part.add(record.timestamp_ms, record.key, has_values && !packs ? record.value : std::nullopt, *headers);
+    if (has_values && !packs)
+      part.add(record.timestamp_ms, record.key, record.value, *headers);
+    else
+      add_stand_in(part, record);
     if (!packs) continue;
     packed.add(record.timestamp_ms, record.key, record.value, *headers);
     end = record.offset.next();

@@ -1,3 +1,4 @@
+#include "broker/core/queues/job_intake.h"
 #include "broker/service/queues/job_walks.h"
 #include "broker/service/spool/open_batch.h"
 #include "tests/broker/service/spool_machine.h"
@@ -214,6 +215,25 @@ TEST_F(JobOperators, ABatchMayUnpackTo256MiB) {
     const auto opened = open(SharedBytes::take(builder.build()), Offset(0));
     ASSERT_EQ(opened.has_value(), count == 256);
     EXPECT_TRUE(opened ? (*opened)->memory_bytes() < (6U << 20) : opened.error().code == Errc::too_large);
+  }
+}
+
+TEST_F(JobOperators, ALeaderKeepsNeitherAHugeKeyNorHugeHeaders) {
+  begin();
+  const std::string huge(9U << 20, 'k');
+  BatchBuilder builder({.codec = Codec::zstd});
+  builder.add(0, as_bytes(huge), std::nullopt, {{"sluice-due", "1800000000000"}});
+  builder.add(0, std::nullopt, std::nullopt, {{"sluice-due", huge}});
+  const SharedBytes stored = SharedBytes::take(builder.build());
+  for (const Offset job : {Offset(0), Offset(1)}) {
+    const auto start = [&](auto done) { open_batch(context(), stored, job, done, LoneValue::dropped); };
+    const OpenedBatch part = answer_to<Result<OpenedBatch>>(start).value();
+    EXPECT_LT(part->memory_bytes(), 2U << 20);
+    const SplitBatch sent = SplitBatch::open(cut_jobs(stored, *part, range_of(job), 1).value().batch).value();
+    const RecordView &kept = *part->find(job), &whole = *sent.find(job);
+    EXPECT_GT(sent.memory_bytes(), huge.size());
+    EXPECT_EQ(due_time_of(kept), due_time_of(whole));
+    EXPECT_EQ(job_key_of(kept.key.value_or(ByteSpan())), job_key_of(whole.key.value_or(ByteSpan())));
   }
 }
 

@@ -205,12 +205,15 @@ class LargeJobs(BrokerTest):
     def test_batches_with_two_such_jobs(self):
         self.take_all(2)
 
-    def take_all(self, jobs_a_batch):
+    def test_such_jobs_with_huge_keys(self):
+        self.take_all(2, value_bytes=0, key=bytes(30_000_000))
+
+    def take_all(self, jobs_a_batch, value_bytes=30_000_000, key=None):
         jobs, partitions = scaled(16, 8), range(4)
         node = self.broker(settings={"memory.budget_bytes": "64MiB"})
         client = self.enterContext(NativeClient(node.native_port, timeout_s=120))
         topic_id = client.ask("CREATE_TOPIC", name="jobs", partitions=len(partitions))[0].topic.topic_id
-        records = [record(bytes(30_000_000), nth) for nth in range(jobs_a_batch)]
+        records = [record(bytes(value_bytes), nth, key) for nth in range(jobs_a_batch)]
         batch = record_batch([], codec=1, records=gzip.compress(b"".join(records)), count=jobs_a_batch)
         for nth in range(jobs // jobs_a_batch):
             client.publish("jobs", batch, nth % len(partitions))
