@@ -23,7 +23,8 @@ bool NativeCall::offloaded() {
 }
 
 bool NativeCall::may_lack(std::string_view topic) const {
-  return !has_caught_up_ && may_be_new(cluster().find(topic), cluster(), broker().self());
+  const TopicInfo* const known = cluster().find(topic);
+  return (lacks_partition(known, PartitionIndex(0)) || !known->growing.empty()) && may_lack_any();
 }
 
 bool NativeCall::may_lack(const TopicRef& topic, PartitionIndex partition) const {

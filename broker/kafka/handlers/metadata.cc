@@ -176,7 +176,9 @@ bool may_name_new_topic(const kafka::MetadataRequest& request, const KafkaCall& 
   if (!request.topics) return can_catch_up(view, call.broker().self());
   return std::ranges::any_of(*request.topics, [&](const kafka::MetadataRequestTopic& asked) {
     const bool by_name = asked.name && asked.topic_id.is_zero();
-    return may_be_new(by_name ? view.find(*asked.name) : view.find(asked.topic_id), view, call.broker().self());
+    const TopicInfo* const known = by_name ? view.find(*asked.name) : view.find(asked.topic_id);
+    return (lacks_partition(known, PartitionIndex(0)) || !known->growing.empty()) &&
+           can_catch_up(view, call.broker().self());
   });
 }
 

@@ -173,6 +173,7 @@ static void describe_topic(NativeCallPtr call, bool has_caught_up) {
     return call->fail(Error{Errc::unknown_topic, fmt::format("there is no topic '{}'", ref->name)}, ref->name);
   }
   if (call->offloaded(topic->partitions.size())) return;
+  if (call->may_lack(topic->name)) return NativeCall::catch_up(std::move(call), &handle_describe_topic);  // it grows
   std::vector<DescribePartitionPart> parts;
   for (std::size_t i = 0; i < topic->partitions.size(); ++i)
     parts.push_back({{topic->name, {}}, PartitionIndex(static_cast<std::int32_t>(i))});

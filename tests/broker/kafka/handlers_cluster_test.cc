@@ -159,6 +159,19 @@ TEST_F(ClusterHandlers, ALaggingNodeCatchesUpBeforeItListsTopics) {
   EXPECT_EQ(metadata(9, request).topics.size(), 1U);
 }
 
+TEST_F(ClusterHandlers, ALaggingNodeCatchesUpBeforeItDescribesATopicThatGrows) {
+  broker_.add_node(2, "broker-2.test", 9093);
+  broker_.view.set_leadership(kControllerGroup, {NodeId(2), Term(1), true});
+  TopicInfo topic = broker_.add_topic("orders", 1);
+  topic.growing = topic.partitions;
+  ASSERT_TRUE(
+      broker_.view.apply_row(topic_row_key("orders"), encode_topic_row(topic), broker_.view.find("orders")->revision));
+  broker_.fake_rows.catching_up = [this] { broker_.add_topic("orders", 2); };
+  kafka::MetadataRequest request;
+  request.topics.emplace(1, kafka::MetadataRequestTopic{{}, "orders"});
+  EXPECT_EQ(metadata(9, request).topics.at(0).partitions.size(), 2U);
+}
+
 TEST_F(ClusterHandlers, ByIdFromV12) {
   const TopicInfo topic = broker_.add_topic("orders", 1);
   kafka::MetadataRequest request;
