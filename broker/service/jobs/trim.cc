@@ -7,6 +7,7 @@
 #include "broker/service/cluster/stored_formats.h"
 #include "broker/service/jobs/trimmed_jobs.h"
 #include "broker/service/records/part_questions.h"
+#include "broker/service/work/waiting_trim.h"
 #include "broker/shard/shard.h"
 
 namespace sluice::broker {
@@ -113,9 +114,10 @@ void remove_local(ServiceContext& owner, const PartitionRoute& to, const DeleteR
     result.log_start_offset = state.start_offset();
     return done(std::move(result));
   }
-  save_jobs_from_trim(owner, to.id, before, [&owner, to, before, done = std::move(done)]() mutable {
-    move_start(owner, to, before, std::move(done));
-  });
+  save_jobs_from_trim(owner, to.id, before,
+                      [&owner, to, before, done = std::move(done)](const Result<void>& saved) mutable {
+                        saved ? move_start(owner, to, before, std::move(done)) : done({saved.error()});
+                      });
 }
 
 }  // namespace

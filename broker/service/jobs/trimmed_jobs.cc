@@ -3,42 +3,12 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/group/queue_machine.h"
 #include "broker/service/spool/spool.h"
 #include "broker/service/spool/spool_site.h"
 #include "broker/service/work/queue_leaders.h"
 
 namespace sluice::broker {
 namespace {
-
-constexpr Millis kTrimPollsEvery{20}, kTrimWaitsForMove{2'000};
-
-struct WaitingTrim {
-  PartitionId partition;
-  Offset before;
-  UniqueFunction<void()> done;
-  Offset read_below{-1}, saved_below{-1};
-  SteadyTime gives_up{0};
-};
-
-void await_saved_jobs(ServiceContext& context, WaitingTrim trim) {
-  const std::vector<QueueLeader*> leaders = context.service<QueueLeaders>().in(trim.partition);
-  if (leaders.empty() || context.draining || leaders.front()->replica()->lacks_room()) return trim.done();
-  Replica& replica = *leaders.front()->replica();
-  Offset read = trim.before;
-  for (QueueLeader* const leader : leaders) read = std::min(read, leader->read_for_trim(trim.before));
-  const Offset start = std::min(replica.find(trim.partition)->state.start_offset(), read);
-  const Offset first = replica.queues().first_job_for_spool(trim.partition, {start, read});
-  if (read > trim.read_below || first > trim.saved_below) {
-    trim.read_below = std::max(trim.read_below, read);
-    trim.saved_below = std::max(trim.saved_below, first);
-    trim.gives_up = context.clock.steady() + kTrimWaitsForMove;
-  }
-  if (first == trim.before || context.clock.steady() >= trim.gives_up) return trim.done();
-  for (QueueLeader* const leader : leaders) leader->spool().free_below(trim.before);
-  context.clock.call_after(
-      kTrimPollsEvery, [&context, trim = std::move(trim)]() mutable { await_saved_jobs(context, std::move(trim)); });
-}
 
 void count_damaged(SpoolSite& site, std::uint64_t jobs, Offset last) {
   site.board().count_lost(jobs, last, site.now_ms());
@@ -96,17 +66,6 @@ void give_up_in_spool(SpoolSite& site, const LostOffsets& lost) {
 }
 
 }  // namespace
-
-void save_jobs_from_trim(ServiceContext& context, const PartitionId& partition, Offset before,
-                         UniqueFunction<void()> done) {
-  const std::vector<QueueLeader*> leaders = context.service<QueueLeaders>().in(partition);
-  if (leaders.empty() || leaders.front()->replica()->lacks_room()) return done();
-  // The boards may have delayed jobs that are not applied yet. One commit covers all queues of the Raft group.
-  leaders.front()->commit(
-      [&context, trim = WaitingTrim{partition, before, std::move(done)}](const Result<void>&) mutable {
-        context.defer([&context, trim = std::move(trim)]() mutable { await_saved_jobs(context, std::move(trim)); });
-      });
-}
 
 std::vector<PartitionId> logs_with_jobs(ServiceContext& context, const PartitionId& partition) {
   std::vector<PartitionId> logs{partition};

@@ -1,6 +1,5 @@
-// Prepares the queues of a partition for a trim: it saves the jobs that can be saved, and counts those that damage has taken.
+// Prepares the queues of a partition for a trim of damage: it counts the jobs that the damage has taken.
 //
-// Invariant: a queue delays a trim only while it reads or moves jobs, because a trim may have to free a full disk.
 // Owner: a call of trim_partitions(). Thread safety: the shard of the partition's leader.
 #pragma once
 
@@ -11,11 +10,6 @@
 #include "broker/service/service_context.h"
 
 namespace sluice::broker {
-
-/// Moves the waiting and dead jobs below `before` to their spools, including the unread ones.
-/// `done` is called once, perhaps inside this call.
-void save_jobs_from_trim(ServiceContext& context, const PartitionId& partition, Offset before,
-                         UniqueFunction<void()> done);
 
 /// The partition, and then the spools of its queues.
 std::vector<PartitionId> logs_with_jobs(ServiceContext& context, const PartitionId& partition);

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "broker/group/queue_machine.h"
+#include "broker/service/work/waiting_trim.h"
 #include "broker/shard/shard.h"
 
 namespace sluice::broker {
@@ -77,6 +78,7 @@ void QueueLeaders::lead(Replica& replica, const std::shared_ptr<QueueState>& app
     auto made = std::make_shared<QueueLeader>(shard_, replica, applied);
     leader = made.get();
     desk_of(applied->id).add(std::move(made));
+    resume_trim(context_, replica, *applied);
   }
   leader->follow_applied();
   if (for_retention) leader->save_delayed_jobs();

@@ -1,5 +1,6 @@
 // Compaction, trims and damage meet the records that a queue still needs.
 #include "broker/service/jobs/trimmed_jobs.h"
+#include "broker/service/work/waiting_trim.h"
 #include "tests/broker/service/spool_machine.h"
 
 namespace sluice::broker {
@@ -15,10 +16,12 @@ struct NeededRecords : testing::Test, SpoolMachine {
     begin(rules, 1, compacted);
   }
   ServiceContext& leader_context() { return *context().peers[kGroup.value % 2]; }
+  Result<void> begin_trim(std::int64_t before) {
+    return answer_to<Result<void>>(
+        [&](auto done) { save_jobs_from_trim(leader_context(), partition(), Offset(before), done); });
+  }
   void trim(std::int64_t before) {
-    answer_to<bool>([&](auto done) {
-      save_jobs_from_trim(leader_context(), partition(), Offset(before), [done]() mutable { done(true); });
-    });
+    EXPECT_TRUE(begin_trim(before));
     submit(AdvanceStartCommand{partition(), Offset(before)});
   }
   /// Only the offsets 1, 3 and 5 have the latest records of their keys.
@@ -139,6 +142,27 @@ TEST_F(NeededRecords, ATrimSavesUnreadDelayedJobs) {
   EXPECT_EQ(jobs(), "1 ready, 2 waiting, 5 lost");
   skip(1h);
   EXPECT_EQ(sorted(work_for(2s)), (Offsets{2, 3, 7}));
+}
+
+TEST_F(NeededRecords, TheNextLeaderFinishesATrimThatHasGivenUpJobs) {
+  begin({.keep = true});
+  for (const auto delay : {0h, 1h, 0h, 0h}) publish_delayed(2, delay);
+  EXPECT_TRUE(begin_trim(7));
+  checkpoint();
+  restart();
+  run(1s);
+  EXPECT_EQ(replica().find(partition())->state.start_offset(), Offset(7));
+  EXPECT_EQ(jobs(), "1 ready, 2 waiting, 5 lost");
+}
+
+TEST_F(NeededRecords, AStopDuringATrimLosesNoDelayedJob) {
+  begin({.keep = true});
+  for (const auto delay : {0h, 1h, 0h, 0h}) publish_delayed(2, delay);
+  drain();
+  EXPECT_FALSE(begin_trim(7));
+  restart();
+  run(1s);
+  EXPECT_EQ(jobs(), "1 ready, 2 waiting, 5 lost");
 }
 
 TEST_F(NeededRecords, ARepeatedTrimOfDamageCountsUnreadJobsOnce) {

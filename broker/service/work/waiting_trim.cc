@@ -1,0 +1,82 @@
+#include "broker/service/work/waiting_trim.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/group/queue_machine.h"
+#include "broker/group/replica.h"
+#include "broker/service/cluster/stored_formats.h"
+#include "broker/service/spool/spool.h"
+#include "broker/service/work/queue_leaders.h"
+#include "broker/shard/shard.h"
+
+namespace sluice::broker {
+namespace {
+
+constexpr Millis kTrimPollsEvery{20}, kTrimWaitsForMove{2'000};
+
+struct WaitingTrim {
+  PartitionId partition;
+  Offset before;
+  UniqueFunction<void(const Result<void>&)> done;
+  Offset read_below{-1}, saved_below{-1};
+  SteadyTime gives_up{0};
+};
+
+void await_saved_jobs(ServiceContext& context, WaitingTrim trim) {
+  const std::vector<QueueLeader*> leaders = context.service<QueueLeaders>().in(trim.partition);
+  if (leaders.empty() || leaders.front()->replica()->lacks_room()) return trim.done({});
+  Replica& replica = *leaders.front()->replica();
+  Offset read = trim.before;
+  for (QueueLeader* const leader : leaders) read = std::min(read, leader->read_for_trim(trim.before));
+  const Offset start = std::min(replica.find(trim.partition)->state.start_offset(), read);
+  const Offset first = replica.queues().first_job_for_spool(trim.partition, {start, read});
+  if (read > trim.read_below || first > trim.saved_below) {
+    trim.read_below = std::max(trim.read_below, read);
+    trim.saved_below = std::max(trim.saved_below, first);
+    trim.gives_up = context.clock.steady() + kTrimWaitsForMove;
+  }
+  if (first != trim.before && context.draining)
+    return trim.done(fail(Errc::not_leader, "this node stops before the queues have saved their jobs; retry"));
+  if (first == trim.before || context.clock.steady() >= trim.gives_up) return trim.done({});
+  for (QueueLeader* const leader : leaders) leader->spool().free_below(trim.before);
+  context.clock.call_after(
+      kTrimPollsEvery, [&context, trim = std::move(trim)]() mutable { await_saved_jobs(context, std::move(trim)); });
+}
+
+/// The offset is in the note of the expired jobs, which has no other use.
+Offset last_trim_of(const QueueState* queue) { return queue->tally(JobEvent::expired).last.offset; }
+
+}  // namespace
+
+void save_jobs_from_trim(ServiceContext& context, const PartitionId& partition, Offset before,
+                         UniqueFunction<void(const Result<void>&)> done) {
+  const std::vector<QueueLeader*> leaders = context.service<QueueLeaders>().in(partition);
+  if (leaders.empty() || leaders.front()->replica()->lacks_room()) return done({});
+  // A leader of an earlier release would ignore the offset, so the trim could take effect much later.
+  if (check_formats(context, kSpoolFormats, Errc::unsupported, "stored trims"))
+    for (QueueLeader* const leader : leaders)
+      if (std::max(leader->state().next, last_trim_of(&leader->state())) < before)
+        leader->board().note(JobEvent::expired, {.offset = before});
+  // The boards may have delayed jobs that are not applied yet. One commit covers all queues of the Raft group.
+  leaders.front()->commit(
+      [&context, trim = WaitingTrim{partition, before, std::move(done)}](const Result<void>&) mutable {
+        context.defer([&context, trim = std::move(trim)]() mutable { await_saved_jobs(context, std::move(trim)); });
+      });
+}
+
+void resume_trim(ServiceContext& context, Replica& replica, const QueueState& queue) {
+  const Offset before = last_trim_of(&queue);
+  const PartitionId partition = queue.partition;
+  if (before <= replica.find(partition)->state.start_offset()) return;
+  // One queue resumes it for all.
+  if (std::ranges::max(replica.queues().in(partition), {}, last_trim_of) != &queue) return;
+  context.defer([&context, group = replica.group(), partition, before] {
+    save_jobs_from_trim(context, partition, before, [&context, group, partition, before](const Result<void>& saved) {
+      if (Replica* const leading = context.shard->replica(group); saved && leading != nullptr && leading->ready())
+        leading->delete_records(partition, before, [](const Result<Offset>&) {});
+    });
+  });
+}
+
+}  // namespace sluice::broker
