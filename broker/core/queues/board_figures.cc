@@ -84,7 +84,8 @@ void add_blocking_job(const JobBoard& board, std::int64_t now_ms, pb::LedQueue& 
   if (longest_key == 0) return;
   if (const std::optional<Offset> holder = board.spooled_lines().holder(longest_key)) {
     const SpoolRun& run = *board.state().runs.from(*holder);
-    store_led_job({.offset = run.head, .time_ms = run.next_due_ms}, now_ms, *into.mutable_blocker());
+    const std::uint32_t attempts = run.kind == RunKind::redriven ? 0 : run.attempts;
+    store_led_job({run.head, attempts, run.next_due_ms}, now_ms, *into.mutable_blocker());
     into.mutable_blocker()->set_state(
         static_cast<std::uint32_t>(run.next_due_ms > now_ms ? JobState::waiting : JobState::ready));
     return;

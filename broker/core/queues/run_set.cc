@@ -41,7 +41,7 @@ std::string encode_runs(std::span<const SpoolRun> runs) {
     out.le(static_cast<std::uint8_t>(static_cast<int>(run.kind) + (run.holds_key() ? kHoldingRun : 0) +
                                      (run.amended ? kAmendedRun : 0)));
     if (run.kind == RunKind::blocked || run.holds_key()) out.le(run.key);
-    if (run.amended) out.le(run.attempts);
+    if (run.amended || run.holds_key()) out.le(run.attempts);
   }
   return std::string(as_text(out.span()));
 }
@@ -56,7 +56,7 @@ Result<std::vector<SpoolRun>> decode_runs(std::string_view edit) {
     run.kind = static_cast<RunKind>(kind % kHoldingRun);
     run.amended = kind >= kAmendedRun;
     if (run.kind == RunKind::blocked || (kind & kHoldingRun) != 0) run.key = in.le<std::uint64_t>();
-    if (run.amended) run.attempts = in.le<std::uint32_t>();
+    if (run.amended || run.holds_key()) run.attempts = in.le<std::uint32_t>();
     if (in.failed() || run.kind > RunKind::retrying || run.last.value < std::int64_t{run.jobs} - 1 ||
         run.last.value == INT64_MAX || run.next_due_ms > run.last_due_ms)
       return fail(Errc::malformed, "a run of a spool does not follow its format");

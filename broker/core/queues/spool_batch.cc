@@ -91,7 +91,7 @@ void RunWriter::add(const SpooledJob& job, std::uint64_t key) {
   write_job_part(values_, job.record.value);
   values_.raw(job.record.headers);
   jobs_.push_back({job.order(), job.place, static_cast<std::uint32_t>(position),
-                   static_cast<std::uint32_t>(values_.size() - position), key});
+                   static_cast<std::uint32_t>(values_.size() - position), key, job.attempts});
 }
 
 std::size_t RunWriter::bytes() const { return values_.size() + jobs_.size() * kMostRecordFrameBytes / 2; }
@@ -113,7 +113,8 @@ RunWriter::Written RunWriter::finish(Offset first_place, std::size_t batch_bytes
     if (builder.count() > 0 && with_job > batch_bytes) end_batch();
     builder.add(-1, std::nullopt, values_.span().subspan(job.position, job.size));
     value_bytes += job.size;
-    written.entries.push_back({job.order, first_place.plus(std::ssize(written.entries)), job.size, job.key});
+    written.entries.push_back(
+        {job.order, first_place.plus(std::ssize(written.entries)), job.size, job.key, job.attempts});
     written.former_places.push_back(job.place);
   }
   end_batch();
@@ -125,6 +126,7 @@ SpoolRun run_of(std::span<const RunEntry> entries, RunKind kind) {
   SpoolRun run{
       entries.back().place, static_cast<std::uint32_t>(entries.size()), 0, due_ms, due_ms, head, head, head, kind};
   run.key = entries.front().key;
+  if (run.holds_key()) run.attempts = entries.front().attempts;
   for (const RunEntry& entry : entries) {
     run.bytes += entry.bytes;
     run.last_due_ms = std::max(run.last_due_ms, entry.order.first);
@@ -138,7 +140,8 @@ std::string edit_without(const SpoolRun& run, std::span<const SpooledJob> jobs, 
   std::vector<RunEntry> before, behind;
   for (const SpooledJob& job : jobs)
     if (job.place != place)
-      (job.place < place ? before : behind).push_back({job.within(run).order(), job.place, job.bytes, run.key});
+      (job.place < place ? before : behind)
+          .push_back({job.within(run).order(), job.place, job.bytes, run.key, job.within(run).attempts});
   std::vector<SpoolRun> edit{behind.empty() ? run.removed() : run_of(behind, run.kind)};
   if (!before.empty()) edit.push_back(run_of(before, run.kind));
   return encode_runs(edit);
@@ -150,6 +153,7 @@ SpoolRun run_behind(SpoolRun run, std::span<const SpooledJob> jobs, std::size_t 
   const SpooledJob head = jobs[std::min(taken, jobs.size() - 1)].within(run);
   run.next_due_ms = std::min(head.due_ms, run.last_due_ms);
   run.head = head.record.offset;
+  if (run.holds_key()) run.attempts = head.attempts;
   return run;
 }
 

@@ -40,8 +40,9 @@ struct RunEntry {
   Offset place;
   std::uint32_t bytes = 0;
   std::uint64_t key = 0;  ///< of a job in its key's line
+  std::uint32_t attempts = 0;
 };
-/// The entries are not empty, and their places follow each other.
+/// The entries are not empty, and their places follow each other. A run that holds its key gets the attempts of its head.
 SpoolRun run_of(std::span<const RunEntry> entries, RunKind kind);
 /// Returns the run without its first `taken` jobs. `jobs` begin at its head. If they are all taken, the next job is unknown.
 /// The run then keeps the last one's due time, which is not later.
@@ -74,6 +75,7 @@ class RunWriter {
     Offset place;
     std::uint32_t position = 0, size = 0;
     std::uint64_t key = 0;
+    std::uint32_t attempts = 0;
   };
   ByteWriter values_;
   std::vector<Added> jobs_;

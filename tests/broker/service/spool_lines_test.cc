@@ -76,6 +76,21 @@ TEST_F(SpooledKeys, ARetryInTheSpoolHoldsItsKeyThroughARedriveButNoPurge) {
   EXPECT_EQ(sorted(work_for(20s, JobOutcome::retry)), offsets(2, 100));
 }
 
+/// The notice `queue_blocked` depends on the attempts, and advises this redrive.
+TEST_F(SpooledKeys, ABlockerInTheSpoolShowsItsAttempts) {
+  block(200, 100);
+  key_of = [](std::int64_t) { return "1"; };
+  publish_delayed(5, 0s);
+  run(5s);
+  checkpoint();
+  restart();
+  ASSERT_EQ(applied().jobs.find(Offset(1)), nullptr);
+  EXPECT_EQ(figures().blocker().offset(), 1);
+  EXPECT_EQ(figures().blocker().attempts(), 1U);
+  EXPECT_EQ(redrive({waiting, Offset(1)}), "1");
+  EXPECT_EQ(work_for(5s), (Offsets{1, 101, 200, 201, 202, 203, 204}));
+}
+
 /// `sluice work --until-empty` and scalers would stop otherwise.
 TEST_F(SpooledKeys, AJobThatMayRunCountsAsReadyInItsRun) {
   block(200);
