@@ -7,9 +7,9 @@
 namespace sluice::broker {
 namespace {
 
-constexpr std::uint8_t kSpoolVersion = 1;
+constexpr std::uint8_t kSpoolVersion = 1, kPackedJobVersion = 2;
 constexpr std::size_t kMostRecordFrameBytes = 20;
-constexpr std::size_t kMostJobFrameBytes = 64;
+constexpr std::size_t kMostJobFrameBytes = 64, kMostPackedFrameBytes = 16;
 
 void write_job_part(ByteWriter& out, std::optional<ByteSpan> part) {
   out.zigzag64(part ? std::ssize(*part) : -1);
@@ -23,7 +23,8 @@ std::optional<ByteSpan> read_job_part(ByteReader& in) {
 
 bool read_spooled_job(ByteSpan value, SpooledJob& job) {
   ByteReader in(value);
-  if (in.le<std::uint8_t>() != kSpoolVersion) return false;
+  const auto version = in.le<std::uint8_t>();
+  if (version != kSpoolVersion && version != kPackedJobVersion) return false;
   job.record.offset = Offset(in.zigzag64());
   job.due_ms = in.zigzag64();
   job.attempts = static_cast<std::uint32_t>(in.zigzag64());
@@ -33,6 +34,11 @@ bool read_spooled_job(ByteSpan value, SpooledJob& job) {
   job.reason = as_text(read_job_part(in).value_or(ByteSpan()));
   job.record.key = read_job_part(in);
   job.record.value = read_job_part(in);
+  if (version == kPackedJobVersion) {
+    job.packed_key = in.le<std::uint64_t>();
+    job.packed = read_job_part(in).value_or(ByteSpan());
+    if (!parse_batch_header(job.packed)) return false;
+  }
   job.record.headers = in.take(in.remaining());
   job.bytes = static_cast<std::uint32_t>(value.size());
   return !in.failed() && job.record.offset >= Offset(0) && job.record.offset < Offset(INT64_MAX);
@@ -74,12 +80,13 @@ Result<std::vector<SpooledJob>> read_spool_batch(ByteSpan batch) {
 
 std::size_t RunWriter::most_bytes_of(const SpooledJob& job) {
   return kBatchHeaderSize + kMostRecordFrameBytes + kMostJobFrameBytes + job.reason.size() + job.record.headers.size() +
-         job.record.key.value_or(ByteSpan()).size() + job.record.value.value_or(ByteSpan()).size();
+         job.record.key.value_or(ByteSpan()).size() + job.record.value.value_or(ByteSpan()).size() +
+         (job.packed.empty() ? 0 : kMostPackedFrameBytes + job.packed.size());
 }
 
 void RunWriter::add(const SpooledJob& job, std::uint64_t key) {
   const std::size_t position = values_.size();
-  values_.le(kSpoolVersion);
+  values_.le(job.packed.empty() ? kSpoolVersion : kPackedJobVersion);
   values_.zigzag64(job.record.offset.value);
   values_.zigzag64(job.due_ms);
   values_.zigzag64(job.attempts);
@@ -89,6 +96,10 @@ void RunWriter::add(const SpooledJob& job, std::uint64_t key) {
   write_job_part(values_, as_bytes(job.reason));
   write_job_part(values_, job.record.key);
   write_job_part(values_, job.record.value);
+  if (!job.packed.empty()) {
+    values_.le(job.packed_key);
+    write_job_part(values_, job.packed);
+  }
   values_.raw(job.record.headers);
   jobs_.push_back({job.order(), job.place, static_cast<std::uint32_t>(position),
                    static_cast<std::uint32_t>(values_.size() - position), key, job.attempts});

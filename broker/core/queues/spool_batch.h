@@ -1,8 +1,9 @@
 // The batches of a spool. They are uncompressed record batches, and the value of each record is one job. Pure.
 //
-//   version        u8, 1
+//   version        u8, 1; from level 3 on, 2 for a packed job
 //   offset, due time in ms, attempts, leader epoch, timestamp, number of headers: a zigzag varint each
 //   reason, key, value: a zigzag length each (-1 = none), and the bytes
+//   if packed      the hash of its key (u64), and its batch with a zigzag length
 //   headers        the rest, as in a record
 #pragma once
 
@@ -25,6 +26,9 @@ struct SpooledJob {
   std::string_view reason = {};
   Offset place = {};        ///< in the spool
   std::uint32_t bytes = 0;  ///< its share of its batch
+  /// Not empty: the job fits an entry only as this compressed batch. `record` then has just the start of its key and value.
+  ByteSpan packed = {};
+  std::uint64_t packed_key = 0;  ///< job_key_of() its whole key
 
   DueOrder order() const { return {due_ms, record.offset}; }
   /// A redrive or an amendment changes only the run. This returns the job with that change.

@@ -74,7 +74,7 @@ pb::JobsAnswer::Job& JobsStep::show(Offset offset, const OpenJob& job, const Job
   shown.set_unreadable(job.unreadable);
   if (found.record == nullptr || job.unreadable) return shown;
   RecordView record = *found.record;
-  shown.set_shortened(shorten_record(record));
+  shown.set_shortened(shorten_record(record) || (found.spooled != nullptr && !found.spooled->packed.empty()));
   shown.set_record(std::string(as_text(site.batch_of(record, found.epoch))));
   shown_bytes += shown.record().size();
   return shown;
@@ -83,7 +83,7 @@ pb::JobsAnswer::Job& JobsStep::show(Offset offset, const OpenJob& job, const Job
 pb::JobsAnswer::Job& JobsStep::show(const SpooledJob& job, const SpoolRun& run, bool with_record) {
   OpenJob open = site.opened(job, run);
   open.state = state_of(job, run);
-  return show(job.record.offset, open, {with_record ? &job.record : nullptr, job.epoch});
+  return show(job.record.offset, open, {with_record ? &job.record : nullptr, job.epoch, false, &job});
 }
 
 JobState JobsStep::state_of(const SpooledJob& job, const SpoolRun& run) const {

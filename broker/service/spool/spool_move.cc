@@ -2,10 +2,42 @@
 
 #include <algorithm>
 
+#include "broker/core/queues/job_intake.h"
+#include "broker/service/cluster/stored_formats.h"
+
 namespace sluice::broker {
 namespace {
 
 constexpr std::size_t kMostPiecesOfRun = 64;
+constexpr std::size_t kShownBytesOfPackedJob = 4096;
+
+/// A job that fits an entry only if it is compressed.
+struct LargeJob {
+  SpooledJob job;     ///< its record lies in `opened`, and its reason in the plan
+  std::uint64_t key;  ///< for the RunWriter
+  SharedBytes batch;  ///< the topic's batch, and after pack() one with only this job
+  OpenedBatch opened;
+
+  /// It keeps the producer's codec, which the workers must know anyway.
+  void pack() {
+    RecordView& record = job.record;
+    if (const BatchHeader header = *parse_batch_header(batch); header.last_offset_delta != 0) {
+      BatchBuilder builder({.codec = header.codec()});
+      builder.add(record.timestamp_ms, record.key, record.value,
+                  parse_record_headers(record).value_or(std::vector<RecordHeader>()));
+      std::vector<std::byte> bytes = builder.build();
+      stamp_batch(bytes, record.offset, job.epoch);
+      if (header.log_append_time()) stamp_append_time(bytes, header.max_timestamp_ms);
+      batch = SharedBytes::take(std::move(bytes));
+    }
+    job.packed = batch.span();
+    job.packed_key = record.key ? job_key_of(*record.key) : 0;
+    for (std::optional<ByteSpan>* const part : {&record.key, &record.value})
+      if (*part) *part = (*part)->first(std::min((*part)->size(), kShownBytesOfPackedJob));
+    record.headers = {};
+    record.header_count = 0;
+  }
+};
 
 class SpoolMove : public std::enable_shared_from_this<SpoolMove> {
  public:
@@ -20,7 +52,8 @@ class SpoolMove : public std::enable_shared_from_this<SpoolMove> {
         site_, plan_.jobs, site_.options().move_read_bytes,
         [this](const SeenJob& seen, const JobsRecord& found) { return copy_job(seen, found); },
         [self = shared_from_this()](const Result<void>& read) {
-          read ? self->append() : self->end(fail(read.error()));
+          if (!read) return self->end(fail(read.error()));
+          self->large_ ? self->pack_large_job() : self->append();
         });
   }
 
@@ -46,14 +79,57 @@ class SpoolMove : public std::enable_shared_from_this<SpoolMove> {
                    seen.job.reason_text(),
                    seen.job.place};
     job.record.offset = seen.offset;
-    if ((found.record == nullptr && !seen.job.unreadable) ||
-        RunWriter::most_bytes_of(job) > site_.replica().most_batch_bytes())
+    if (found.spooled != nullptr) {
+      job.packed = found.spooled->packed;
+      job.packed_key = found.spooled->packed_key;
+    }
+    const std::uint64_t key = plan_.kind ? seen.job.key_of_line() : 0;
+    if (found.stored != nullptr && !fits_entry(job)) {
+      large_ = LargeJob{job, key, *found.stored, *found.opened};
+      return false;
+    }
+    if ((found.record == nullptr && !seen.job.unreadable) || !fits_entry(job))
       moved_.unmovable.push_back(seen.offset);
     else if (plan_.in_place)
-      put_back(job, seen.job.key_of_line());
+      put_back(job, key);
     else
-      writer_.add(job, plan_.kind ? seen.job.key_of_line() : 0);
+      writer_.add(job, key);
     return writer_.bytes() < plan_.most_bytes;
+  }
+
+  bool fits_entry(const SpooledJob& job) const {
+    return RunWriter::most_bytes_of(job) <= site_.replica().most_batch_bytes();
+  }
+
+  /// Below level 3 the job stays as it is, and so fits no entry.
+  void pack_large_job() {
+    allow_formats(site_.context, kSpoolFormats, Errc::unsupported, "such large jobs in spools",
+                  site_.guarded([self = shared_from_this()](const Result<void>& allowed) {
+                    if (allowed) return self->pack_on_other_thread();
+                    allowed.error().code == Errc::unsupported ? self->append_large_job()
+                                                              : self->end(fail(allowed.error()));
+                  }));
+  }
+
+  /// The thread of long requests follows the shards. It alone uses `large_` until it answers.
+  void pack_on_other_thread() {
+    ServiceContext& context = site_.context;
+    const ShardId other = context.peers.size() > context.shard_count ? ShardId(context.shard_count) : context.id;
+    UniqueFunction<void()> packed = site_.guarded([self = shared_from_this()] { self->append_large_job(); });
+    context.post(other,
+                 [&large = *large_, origin = context.id, packed = std::move(packed)](ServiceContext& there) mutable {
+                   large.pack();
+                   there.post(origin, [packed = std::move(packed)](ServiceContext&) mutable { packed(); });
+                 });
+  }
+
+  void append_large_job() {
+    if (fits_entry(large_->job))
+      writer_.add(large_->job, large_->key);
+    else
+      moved_.unmovable.push_back(large_->job.record.offset);
+    large_.reset();
+    append();
   }
 
   void put_back(const SpooledJob& job, std::uint64_t key) {
@@ -191,6 +267,7 @@ class SpoolMove : public std::enable_shared_from_this<SpoolMove> {
   SpoolSite& site_;
   MovePlan plan_;  ///< its jobs and runs are sorted by their places
   UniqueFunction<void(Result<Moved>)> done_;
+  std::optional<LargeJob> large_;  ///< the last job of the move
   RunWriter writer_;
   RunWriter::Written written_;
   std::size_t appending_ = 0;

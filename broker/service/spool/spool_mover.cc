@@ -70,7 +70,9 @@ void SpoolMover::ask_for_turn() {
 
 void SpoolMover::take_turn() {
   has_turn_ = true;
+  const bool had_level = has_level_;
   has_level_ = check_formats(site_.context, kSpoolFormats, Errc::unsupported, kNewRuns).has_value();
+  if (has_level_ && !had_level) unmovable_.clear();  // they can be packed now
   MovePlan plan = site_.context.draining ? MovePlan() : next_plan();
   // Only a recovered copy lacks its spool, and its queue was being deleted.
   if (plan.empty() || (site_.state().spool && site_.spool() == nullptr)) {

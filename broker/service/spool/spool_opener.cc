@@ -14,6 +14,10 @@ std::size_t cached_size_of(const SharedBytes& batch) {
   return batch.size() + kBesideBatchBytes;
 }
 
+SharedBytes batch_for_worker(const SpoolSite& site, const SpooledJob& job) {
+  return job.packed.empty() ? site.batch_of(job.record, job.epoch) : SharedBytes::copy_of(job.packed);
+}
+
 }  // namespace
 
 SpoolOpener::~SpoolOpener() {
@@ -165,7 +169,7 @@ void SpoolOpener::end_round() {
 void SpoolOpener::cache(const SpooledJob& job) {
   site_.note_size(job.place, job.bytes);
   if (site_.share.cached_bytes + job.bytes > kSpoolCacheBytes) return;
-  const auto [entry, is_new] = cached_.front().emplace(job.place, site_.batch_of(job.record, job.epoch));
+  const auto [entry, is_new] = cached_.front().emplace(job.place, batch_for_worker(site_, job));
   if (is_new) site_.share.cached_bytes += cached_size_of(entry->second);
 }
 
@@ -213,7 +217,7 @@ void SpoolOpener::read(std::vector<Offset> places, UniqueFunction<void(Result<st
                  const SpooledJob* const job =
                      page < pages->size() ? (*pages)[page].find(places[batches.size()]) : nullptr;
                  if (job == nullptr) break;
-                 batches.push_back(site_.batch_of(job->record, job->epoch));
+                 batches.push_back(batch_for_worker(site_, *job));
                }
                done(std::move(batches));
              });

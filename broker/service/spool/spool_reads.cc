@@ -109,13 +109,13 @@ class RecordsReading : public std::enable_shared_from_this<RecordsReading> {
     if (seen.job.unreadable) return JobsRecord();
     if (seen.job.is_spooled()) {
       const SpooledJob* const job = page_.find(seen.job.place);
-      return job == nullptr ? std::nullopt : std::optional(JobsRecord{&job->record, job->epoch});
+      return job == nullptr ? std::nullopt : std::optional(JobsRecord{&job->record, job->epoch, false, job});
     }
     if (seen.offset < site_.partition().start_offset()) return JobsRecord();
     if (seen.offset < covered_.from || seen.offset >= covered_.to) return std::nullopt;
     if (!opened_) return JobsRecord();
     const RecordView* const record = opened_->find(seen.offset);
-    return JobsRecord{record, opened_->epoch(), record == nullptr};
+    return JobsRecord{record, opened_->epoch(), record == nullptr, nullptr, &batches_[next_batch_], &opened_};
   }
 
   void fetch_page(Offset place) {

@@ -44,6 +44,9 @@ struct JobsRecord {
   const RecordView* record = nullptr;  ///< nullptr: it is gone or unreadable
   LeaderEpoch epoch = {};
   bool compacted = false;
+  const SpooledJob* spooled = nullptr;  ///< if it comes from the spool
+  const SharedBytes* stored = nullptr;  ///< otherwise its batch in the topic
+  const OpenedBatch* opened = nullptr;  ///< and the owner of `record`
 };
 /// Shows the record of each job to `visit`, until that returns false or `most_bytes` were read. It shows at least one.
 /// `jobs` must live as long as `done`. Neighbours in the list share their reads.

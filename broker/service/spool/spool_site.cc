@@ -44,7 +44,9 @@ OpenJob SpoolSite::opened(const SpooledJob& job, const SpoolRun& run) const {
           .attempts = now.attempts,
           .time_ms = now.due_ms,
           .place = job.place,
-          .key = state().rules.per_key != 0 && job.record.key ? job_key_of(*job.record.key) : 0,
+          .key = state().rules.per_key == 0 || !job.record.key ? 0
+                 : job.packed.empty()                          ? job_key_of(*job.record.key)
+                                                               : job.packed_key,
           .line = run.holds_key() ? 1U : 0U,  // only blocked jobs need their true numbers
           .reason = job_reason(now.reason)};
 }

@@ -1,5 +1,7 @@
 // Compaction, trims and damage meet the records that a queue still needs.
+#include "broker/core/queues/job_intake.h"
 #include "broker/service/jobs/trimmed_jobs.h"
+#include "broker/service/subscriptions/split_batch.h"
 #include "broker/service/work/waiting_trim.h"
 #include "tests/broker/service/spool_machine.h"
 
@@ -186,8 +188,32 @@ TEST_F(NeededRecords, ATrimSavesAFewWaitingAndDeadJobs) {
   EXPECT_EQ(work_for(2s), offsets(1, 2));
 }
 
+TEST_F(NeededRecords, ATrimSavesJobsThatFitAnEntryOnlyCompressed) {
+  options.queues.spool.move_at_jobs = 1;  // so they move again when they are dead
+  begin({.per_key = 1});
+  const auto large = [&](int job) { return TestJob{fmt::format("{:<200000}", job), std::string(5000, 'k'), in(1h)}; };
+  append(batch_of({large(0)}, {.codec = Codec::zstd}));
+  append(batch_of({large(1), large(2)}, {.codec = Codec::gzip}));
+  trim(3);
+  restart();
+  EXPECT_EQ(jobs(), "3 waiting");
+  skip(1h);
+  EXPECT_EQ(work_for(3s, JobOutcome::reject), offsets(0, 3));
+  EXPECT_EQ(applied().jobs.find(Offset(1)), nullptr);
+  EXPECT_EQ(redrive({dead, Offset(1)}), "1");
+  run(2s);
+  TestWorker& one = worker();
+  ASSERT_EQ(take(one), "1");
+  const auto sent = SplitBatch::open(one.last.parts.at(0).batches.at(0));
+  ASSERT_TRUE(sent);
+  const RecordView& record = *sent->find(Offset(1));
+  EXPECT_TRUE(as_text(*record.value) == large(1).value && record.key->size() == 5000U && record.header_count == 1);
+  EXPECT_EQ(applied().jobs.find(Offset(1))->key, job_key_of(*record.key));
+}
+
 TEST_F(NeededRecords, ATrimGoesOnIfTheSpoolTakesNoJob) {
   begin();
+  set_level(2);
   append(batch_of({{std::string(200'000, 'x'), {}, in(1h)}}, {.codec = Codec::zstd}));  // it fits no entry
   trim(1);
   EXPECT_EQ(jobs(), "1 lost");

@@ -402,8 +402,9 @@ TEST_F(QueueSpool, AReadExceedsItsSizeByOneLargeJobAtMost) {
   EXPECT_EQ(pages.value().size(), (2U << 20) / value_bytes + 1);
 }
 
-TEST_F(QueueSpool, AJobThatFitsNoEntryStaysOpen) {
+TEST_F(QueueSpool, AJobThatFitsNoEntryStaysOpenBelowLevel3) {
   begin();
+  set_level(2);
   append(batch_of({{fmt::format("{:<200000}", 0), {}, in(5s)}}, {.codec = Codec::zstd}));
   publish_delayed(20, 5s);
   EXPECT_EQ(applied().jobs.size(), 1U);
