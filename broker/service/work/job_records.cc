@@ -46,7 +46,7 @@ std::optional<JobBatch> piece_of(const JobBatch& batch, Offset from, std::size_t
   if (!opened) return std::nullopt;
   return JobBatch{piece->batch,
                   piece->range,
-                  batch.has_jobs,
+                  batch.aborted,
                   {piece->range, std::make_shared<const SplitBatch>(std::move(*opened))}};
 }
 
@@ -143,7 +143,13 @@ std::optional<JobCache::Place> JobRecords::window_of(Offset offset) const {
 }
 
 const JobBatch* JobRecords::find(Offset offset, Load load) {
+  const QueueState& state = leader_.board().state();
   auto window = window_of(offset);
+  // The reader must find the same aborts as the scan, because the difference counts as lost.
+  if (window && !(*window)->knows_aborts && state.next <= offset && offset < state.scanned().end) {
+    if (load == Load::nothing || is_loading()) return nullptr;
+    cache_.drop(*std::exchange(window, std::nullopt));
+  }
   if (!window && load != Load::nothing && begin_load(false)) {
     read(offset, load);
     window = window_of(offset);
@@ -156,7 +162,7 @@ const JobBatch* JobRecords::find(Offset offset, Load load) {
   if (has_offset(batch.other.range, offset) && !has_offset(batch.part.range, offset))
     std::swap(batch.part, batch.other);
   // A job that is open stays one, also if a later isolation would have skipped its record.
-  const bool is_skipped = !batch.has_jobs && offset >= leader_.board().state().next;
+  const bool is_skipped = batch.aborted && state.rules.isolation == Isolation::read_committed && offset >= state.next;
   if (is_skipped) batch.part = {{offset, batch.range.to}};
   if (!has_offset(batch.part.range, offset) && begin_load(false)) open(*window, batch, offset);
   return has_offset(batch.part.range, offset) ? &batch : nullptr;
@@ -201,17 +207,23 @@ void JobRecords::read(Offset offset, Load how_much) {
   const std::size_t bytes = std::min(std::max(share, kLittleJobReadBytes), options.read_bytes);
   // An open job may lie behind the last stable offset. Such a read does not know which unread batches are aborted.
   const bool is_open = offset < state.next;
-  const Isolation isolation = is_open ? Isolation::read_uncommitted : state.rules.isolation;
+  // A scan counts aborted records as empty with either isolation, so that its count outlasts a change of that setting.
+  const PartitionState& topic = leader_.replica()->find(state.partition)->state;
+  const bool is_counted = offset < state.scanned().end ||
+                          (topic.settings().compacts() && offset < topic.end_for(Isolation::read_committed));
+  const Isolation isolation = is_open      ? Isolation::read_uncommitted
+                              : is_counted ? Isolation::read_committed
+                                           : state.rules.isolation;
   load([&](auto done) { leader_.replica()->read(state.partition, offset, bytes, std::move(done), isolation); },
-       [this, offset, until = is_open ? state.next : Offset(INT64_MAX)](const Result<ReadResult>& read) {
-         if (read && !read->batches.empty()) return add_read(offset, until, *read);
+       [this, offset, isolation, until = is_open ? state.next : Offset(INT64_MAX)](const Result<ReadResult>& read) {
+         if (read && !read->batches.empty()) return add_read(offset, until, isolation, *read);
          if (offset < leader_.replica()->find(leader_.board().state().partition)->state.start_offset()) return;
          errors_[0] = read ? Error{Errc::corrupt, "the log has no batch at offset " + std::to_string(offset.value)}
                            : read.error();
        });
 }
 
-void JobRecords::add_read(Offset offset, Offset until, const ReadResult& read) {
+void JobRecords::add_read(Offset offset, Offset until, Isolation isolation, const ReadResult& read) {
   // Compaction may have changed the batches since a neighbour was read, so the first and the last one are cut to the gap.
   const auto later = windows_[0].upper_bound(offset);
   const Offset gap_end = later == windows_[0].end() ? Offset(INT64_MAX) : later->second->batches.front().range.from;
@@ -220,12 +232,14 @@ void JobRecords::add_read(Offset offset, Offset until, const ReadResult& read) {
   std::vector<JobBatch> batches;
   batches.reserve(read.batches.size());
   std::size_t bytes = 0;
+  bool has_transactions = false;
   for (const SharedBytes& stored : read.batches) {
     if (from >= std::min(until, gap_end)) break;
     const BatchHeader header = *parse_batch_header(stored);
     const OffsetRange range{from, std::min(header.next_offset(), gap_end)};
-    batches.push_back({stored, range, !is_aborted(header, read.aborted)});
+    batches.push_back({stored, range, is_aborted(header, read.aborted)});
     if (header.control() || header.filler()) batches.back().part = {range};
+    has_transactions |= header.transactional();
     from = range.to;
     bytes += stored.size();
   }
@@ -235,6 +249,7 @@ void JobRecords::add_read(Offset offset, Offset until, const ReadResult& read) {
     copy_job_batches(batches, bytes);
   const std::size_t charge = first.charge();
   add_window(false, std::move(batches), charge);
+  windows_[0].at(from)->knows_aborts = isolation == Isolation::read_committed || !has_transactions;
 }
 
 void JobRecords::load_spooled(Spool& spool, std::vector<Offset> places) {

@@ -31,7 +31,7 @@ struct JobBatch {
   };
   SharedBytes stored;
   OffsetRange range;
-  bool has_jobs = true;        ///< false: the reader skips it as aborted
+  bool aborted = false;        ///< as far as its window knows
   Part part = {}, other = {};  ///< the first one has the offset that was asked for last
 };
 
@@ -48,8 +48,9 @@ class JobCache {
     std::vector<JobBatch> batches = {};
     std::size_t bytes = 0;
     SteadyTime used{0};
-    Offset asked = {};     ///< by the last find()
-    bool opening = false;  ///< it must stay
+    Offset asked = {};          ///< by the last find()
+    bool knows_aborts = false;  ///< its `aborted` flags are complete
+    bool opening = false;       ///< it must stay
   };
   using Place = std::list<Window>::iterator;
 
@@ -100,7 +101,7 @@ class JobRecords : public std::enable_shared_from_this<JobRecords> {
   template <class Start, class Take>
   void load(Start start, Take take);
   void read(Offset offset, Load how_much);
-  void add_read(Offset offset, Offset until, const ReadResult& read);
+  void add_read(Offset offset, Offset until, Isolation isolation, const ReadResult& read);
   void add_window(bool spooled, std::vector<JobBatch> batches, std::size_t bytes);
   void shrink(JobCache::Place window, std::size_t most_bytes);
   void open(JobCache::Place window, JobBatch& batch, Offset offset);

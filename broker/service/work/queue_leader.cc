@@ -56,9 +56,11 @@ const Partition& QueueLeader::partition() const { return *replica_.find(state().
 
 Offset QueueLeader::end() const { return partition().state.end_for(state().rules.isolation); }
 
-/// With `keep`, compaction waits for the reader anyway.
+/// With `keep`, compaction waits for the reader anyway. It also waits for open transactions.
 Offset QueueLeader::scan_end() const {
-  return !state().keeps() && partition().state.settings().compacts() ? end() : Offset(0);
+  return !state().keeps() && partition().state.settings().compacts()
+             ? partition().state.end_for(Isolation::read_committed)
+             : Offset(0);
 }
 
 JobTime QueueLeader::now() const {

@@ -13,7 +13,7 @@ constexpr Nanos kScanRoundsEvery = std::chrono::milliseconds(500);
 constexpr std::size_t kScannedBytesAStep = 1U << 20;
 
 std::span<const RecordView> job_records_in(const JobBatch& batch, const OffsetRange& range) {
-  if (!batch.has_jobs || !batch.part.records) return {};
+  if (!batch.part.records) return {};
   const std::span<const RecordView> all(batch.part.records->records());
   const auto at = [&](Offset offset) { return std::ranges::lower_bound(all, offset, {}, &RecordView::offset); };
   return {at(range.from), at(range.to)};
@@ -22,7 +22,9 @@ std::span<const RecordView> job_records_in(const JobBatch& batch, const OffsetRa
 }  // namespace
 
 std::uint64_t empty_offsets_in(const JobBatch& batch, const OffsetRange& range) {
-  return range.from >= range.to || batch.part.unreadable ? 0 : size_of(range) - job_records_in(batch, range).size();
+  if (range.from >= range.to) return 0;
+  if (batch.aborted) return size_of(range);
+  return batch.part.unreadable ? 0 : size_of(range) - job_records_in(batch, range).size();
 }
 
 void UnreadScan::step(Offset end, const JobTime& now) {

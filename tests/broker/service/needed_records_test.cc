@@ -26,6 +26,30 @@ struct NeededRecords : testing::Test, SpoolMachine {
     EXPECT_TRUE(begin_trim(before));
     submit(AdvanceStartCommand{partition(), Offset(before)});
   }
+  /// It takes three offsets, with its marker.
+  void publish_aborted() {
+    const ProducerId producer(5);
+    append(batch_of({{.key = "x"}, {.key = "y"}},
+                    {.producer_id = producer, .producer_epoch = 0, .base_sequence = 0, .transactional = true}),
+           0, {1});
+    EXPECT_TRUE(answer_to<Result<void>>([&](auto done) {
+      replica().append_marker(partition(), {.producer = producer, .decision = Decision::abort, .number = 1}, done);
+    }));
+  }
+  /// The change comes after compaction has removed three jobs, and after the scan of two aborted records.
+  std::string jobs_after_change(Isolation from, Isolation to) {
+    begin_compacted({.isolation = from, .paused = true});
+    publish_replaced();
+    run(60s);
+    publish_aborted();
+    run(4s);
+    EXPECT_EQ(applied().scanned().end, Offset(9));
+    alter({.isolation = to});
+    run(1s);
+    TestWorker& one = worker();
+    for (int round = 0; round < 4; ++round) take(one);
+    return jobs();
+  }
   /// Only the offsets 1, 3 and 5 have the latest records of their keys.
   void publish_replaced() {
     publish({{.key = "a"}, {.key = "b"}, {.key = "a"}, {.key = "c"}});
@@ -97,6 +121,14 @@ TEST_F(NeededRecords, CompactedJobsCountAlsoAmongOlderGaps) {
   run(1s);
   EXPECT_EQ(take(worker()), "5-7");
   EXPECT_EQ(jobs(), "3 running, 2 lost");
+}
+
+TEST_F(NeededRecords, AStricterIsolationInventsNoLoss) {
+  EXPECT_EQ(jobs_after_change(Isolation::read_uncommitted, Isolation::read_committed), "3 running, 3 lost");
+}
+
+TEST_F(NeededRecords, ALooserIsolationHidesNoLoss) {
+  EXPECT_EQ(jobs_after_change(Isolation::read_committed, Isolation::read_uncommitted), "5 running, 3 lost");
 }
 
 TEST_F(NeededRecords, RestoredGapsAreNoLoss) {
