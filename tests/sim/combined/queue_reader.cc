@@ -90,7 +90,7 @@ std::string QueueReader::unaccounted(const Contents& contents, const std::set<st
       --expired;
       continue;
     }
-    if (contents.contains(number))
+    if (contents.contains(number) && !contents.at(number).is_leftover)
       return fmt::format("record {} is in the topic, and {} does not run it", number, name);
     if (number < first_job_ && number >= topic.first_of_this_life) ++never_kept;
     if (number < first_job_ || topic.ledger[number].fate != Written::Fate::acknowledged) continue;

@@ -9,7 +9,7 @@ namespace sluice::client::sim::combined {
 
 std::string Reader::unseen(const Contents& contents, const std::set<std::size_t>& seen, const std::string& event) {
   for (const auto& [number, stored] : contents)
-    if (!seen.contains(number))
+    if (!seen.contains(number) && !stored.is_leftover)
       return fmt::format("{} has not got record {} at {}/{}", name, number, stored.partition, stored.offset);
   scene_.count(event, name);
   return {};

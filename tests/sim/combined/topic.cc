@@ -94,13 +94,14 @@ void Topic::end_transaction() {
 // ---- The operator ----
 
 std::vector<Setting> Topic::draw_policy() {
-  const bool compacts = scene_.one_in(2), expires = scene_.one_in(3);
+  compacts_ = scene_.one_in(2);
+  const bool expires = scene_.one_in(3);
   limits_bytes_ = scene_.one_in(6);
   has_limited_bytes |= limits_bytes_;
   if (limits_bytes_) scene_.count("topics with retention.bytes", name);
-  has_compacted_ |= compacts;
+  has_compacted_ |= compacts_;
   has_expired_ |= expires;
-  const std::string policy = !compacts ? "delete" : expires || limits_bytes_ ? "compact,delete" : "compact";
+  const std::string policy = !compacts_ ? "delete" : expires || limits_bytes_ ? "compact,delete" : "compact";
   scene_.count("topics with " + policy, expires ? name + ", which expires" : name);
   return {{"cleanup.policy", policy},
           {"retention.ms", expires ? std::to_string(scene_.between(500ms, 4s).count()) : "-1"},
@@ -179,9 +180,11 @@ void Topic::add_partition() {
 void Topic::change_settings() {
   if (in_memory) return;
   scene_.count("changed topics", name);
+  const bool compacted = compacts_;
   std::vector<SettingChange> changes;
   for (const Setting& setting : draw_policy()) changes.push_back({setting.name, setting.value});
   (void)scene_.insist("altering " + name, [&] { return scene_.admin.alter_topic(name, changes); });
+  if (compacted && !compacts_ && scene_.machines().size() > 1) first_after_compaction_ = ledger.size();
   shorten_segments();
 }
 
@@ -214,7 +217,19 @@ Contents Topic::read() {
                : "no reader reaches the end of " + name;
   });
   if (!in_memory) check(contents);
+  mark_leftovers(contents);
   return contents;
+}
+
+/// Each replica compacts on its own, so this leader may keep a record for good that an earlier leader had removed.
+void Topic::mark_leftovers(Contents& contents) const {
+  std::map<std::pair<std::int32_t, std::string>, Stored*> latest;
+  for (auto& [number, stored] : contents) {
+    if (number >= first_after_compaction_) break;
+    stored.is_leftover = purges_tombstones_ && ledger[number].is_tombstone;
+    Stored* const replaced = std::exchange(latest[{stored.partition, ledger[number].key}], &stored);
+    if (replaced != nullptr) replaced->is_leftover = true;
+  }
 }
 
 void Topic::check(const Contents& contents) {

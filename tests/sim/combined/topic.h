@@ -29,6 +29,7 @@ struct Written {
 struct Stored {
   std::int32_t partition = 0;
   std::int64_t offset = 0, timestamp_ms = 0;
+  bool is_leftover = false;  ///< another replica may have removed it before compaction was switched off
 };
 /// The records that a new reader gets, by their places in the ledger.
 using Contents = std::map<std::size_t, Stored>;
@@ -71,12 +72,14 @@ class Topic {
   /// Asks the leaders, because a description may come from a follower.
   std::vector<OffsetAnswer> offsets_at(Position position);
   void check(const Contents& contents);
+  void mark_leftovers(Contents& contents) const;
 
   Scene& scene_;
   const bool transactional_, purges_tombstones_ = scene_.one_in(3);
   std::uint32_t partitions_ = 0;
   bool has_compacted_ = false, has_expired_ = false;  ///< its settings have allowed that at some time
-  bool limits_bytes_ = false;
+  bool compacts_ = false, limits_bytes_ = false;
+  std::size_t first_after_compaction_ = 0;  ///< the size of the ledger when a cluster last switched compaction off
   Client client_;
   Producer producer_;
   std::optional<TransactionWriter> writer_;
