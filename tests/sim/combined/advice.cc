@@ -61,6 +61,15 @@ struct Command {
     must([&] { return admin.alter_queue(queue, change); });
   }
 
+  void redrive() const {
+    RedriveOptions options{.waiting = has("--waiting")};
+    if (options.waiting)
+      scene.woken_jobs.insert(options.job.emplace(word_behind("--job")));
+    else
+      scene.has_redriven = true;
+    must([&] { return admin.redrive_jobs(word_behind("redrive"), options); });
+  }
+
   void run() const {
     if (std::ranges::any_of(kWaysToGiveUp, [this](const char* way) { return has(way); })) return;
     scene.count("advice for " + problem.code, text);
@@ -68,8 +77,7 @@ struct Command {
     if (text == "topic trim") return trim();
     if (has("queue set")) return set_queue();
     if (has("queue resume")) return must([&] { return admin.resume_queue(word_behind("resume")); });
-    scene.has_redriven |= has("queue redrive");
-    if (has("queue redrive")) return must([&] { return admin.redrive_jobs(word_behind("redrive")); });
+    if (has("queue redrive")) return redrive();
     if (has("queue peek"))
       return must([&] { return admin.peek_jobs(word_behind("peek"), {has("--dead") ? "dead" : ""}); });
     if (has("queue describe")) return must([&] { return admin.describe_queue(word_behind("describe")); });

@@ -9,6 +9,7 @@
 #include <list>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <type_traits>
 #include <vector>
@@ -84,7 +85,8 @@ class Scene final : public broker::sim::Fleet {
   Client client;  ///< the operator's
   Admin admin;
   Traffic traffic = Traffic::none;
-  bool has_redriven = false;  ///< so dead jobs may run again
+  bool has_redriven = false;         ///< so dead jobs may run again
+  std::set<std::string> woken_jobs;  ///< the operator has ended their waits
   std::function<void()> each_step = [] {};
   std::map<std::string, std::uint64_t> events;
 

@@ -77,7 +77,8 @@ void Workers::check(const Job& job, std::size_t number) {
   if (number < topic_.first_of_this_life) return;  // the deleted topic and the new one may both have its record
   const bool may_be_redriven = scene_.has_redriven && (own.rejected || attempts != 0);
   never(own.confirmed_done || (own.confirmed_dead && !may_be_redriven), "after its confirmed end");
-  never(scene_.true_time().count() < own.due_ms && !may_be_redriven, "before the end of its wait");
+  never(scene_.true_time().count() < own.due_ms && !may_be_redriven && !scene_.woken_jobs.contains(job.id()),
+        "before the end of its wait");
   if (!per_key) return;
   const auto shares_key = [&](std::size_t other) {
     return other >= topic_.first_of_this_life && topic_.ledger[other].key == written.key &&
