@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/group/group_log.h"
 #include "broker/group/partition_machine.h"
 #include "broker/group/queue_machine.h"
 #include "protocol/base/log.h"
@@ -82,10 +81,7 @@ void PartitionMachine::enforce_retention(bool clock_trusted) {
     if (cut) cut = cut_beside_queues(group_, *partition, segments, *cut, announced);
     if (cut) cut = cut_of_read_records(group_, *partition, segments, *cut, announced);
     if (!cut || *cut <= partition->state.start_offset()) continue;
-    if (group_.log.voters_room() == VotersRoom::lacking)
-      partition->trims_below = std::max(partition->trims_below, *cut);
     appends_.submit(AdvanceStartCommand{id, *cut}, [this, where = id, to = *cut](const Result<std::uint64_t>& done) {
-      if (Partition* const uncut = done ? nullptr : group_.find(where)) uncut->trims_below = Offset(0);
       if (done) log_info("{}: retention moved its start to {}", group_.context.observer.text_of(where), to.value);
     });
   }
