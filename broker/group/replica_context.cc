@@ -4,6 +4,7 @@
 
 #include "broker/group/capture.h"
 #include "broker/group/group_log.h"
+#include "broker/group/outstanding_trims.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
@@ -44,7 +45,10 @@ std::unique_ptr<storage::PartitionLog> GroupShared::make_log(const PartitionId& 
   options.segment_ms = settings.segment_ms;
   // The loss of old records stops only their partition. Its new records are acknowledged, so they still need a segment.
   options.outlives_loss = [this, partition](const Error& loss) {
-    read_failed(partition, loss);
+    if (may_have_outstanding_trims(log))
+      log_info("{}; that counts as damage unless a trim or a deletion follows", loss.message);
+    else
+      read_failed(partition, loss);
     return true;
   };
   return std::make_unique<storage::PartitionLog>(context.files, directory + "/" + partition.text(), options);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "broker/group/outstanding_trims.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
@@ -19,11 +20,21 @@ void remove_some_leftovers(const Replica& replica, std::uint64_t look) {
   for (const auto& [id, partition] : replica.partitions())
     if (look++ % turns == 0 && partition->log) partition->log->remove_leftovers();
 }
+
+/// No trim has explained the loss of these segments.
+void report_missing_segments(Replica& replica) {
+  if (replica.stopped() || replica.held() || may_have_outstanding_trims(replica.log())) return;
+  for (const auto& [id, partition] : replica.partitions())
+    if (partition->log && partition->log->has_suspects()) replica.suspect(id);
+}
 }  // namespace
 
 void Reclaimer::look() {
   if (!context_.disk_exhausted) round_.clear();
-  if (++looks_ % kLooksBetweenTrimChecks == 0) find_unfinished_trims();
+  if (++looks_ % kLooksBetweenTrimChecks == 0) {
+    find_unfinished_trims();
+    for (const auto& replica : replicas_) report_missing_segments(*replica);
+  }
   if (context_.disk_full())
     for (const auto& replica : replicas_) remove_some_leftovers(*replica, looks_);
   if (!ask_) return;

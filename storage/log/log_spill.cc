@@ -147,6 +147,7 @@ void PartitionLog::Impl::spill_run(const std::shared_ptr<Spill>& op) {
 void PartitionLog::Impl::spill_unopened(const std::shared_ptr<Spill>& op, const Error& why) {
   if (why.code != Errc::not_found || removing_ || must_roll_ || !lose_segment(why.message))
     return spill_end(op, fail(why));
+  for (Segment& segment : segments_) segment.suspect = true;
   directory_made_ = false;
   parent_unsynced_ = true;
   spill_more(op);

@@ -82,5 +82,23 @@ TEST_F(FullFollower, ItsLostFilesTrimNoOtherReplica) {
   for (ShardMachine& m : nodes) EXPECT_EQ(records(m).size(), 13U);
 }
 
+TEST_F(FullFollower, TheFilesThatItHasDroppedAreNoDamageAfterACrash) {
+  form();
+  const std::string segment = file_of(*full, 0);
+  fall_behind(1);
+  trim(10);
+  ASSERT_TRUE(reaches([&] { return full->files(segment).empty(); }));
+  full->disk().sync_dir(log_of(*full).directory(), [](const Result<void>&) {});
+  run(Seconds(1));
+  cut_off = {full->node};
+  full->store.set_capacity(0);
+  crash(*full);
+  ASSERT_EQ(log_of(*full).start_offset(), Offset(0));
+  log_of(*full).remove_leftovers();
+  cut_off.clear();
+  EXPECT_FALSE(reaches([&] { return full->replica().damaged(); }));
+  EXPECT_EQ(records(*full).size(), 3U);
+}
+
 }  // namespace
 }  // namespace sluice::broker

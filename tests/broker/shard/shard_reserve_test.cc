@@ -118,5 +118,23 @@ TEST_F(ShardReserve, ADeletionNeedsNoRoomForACheckpoint) {
   EXPECT_EQ(values(1).size(), 11U);
 }
 
+TEST_F(ShardReserve, AStartFindsNoDamageInTrimmedDirectWrites) {
+  direct_writes = {.least_bytes = 1, .most_bytes = 64U << 10, .least_batch_bytes = 1'000, .least_stretch_bytes = 1};
+  ASSERT_TRUE(crash());
+  for (int i = 0; i < 6; ++i) ASSERT_TRUE(produce(i % 2 == 0 ? "small" : large));
+  ASSERT_GT(shard().report().logs.run_writes, 0U);
+  store.set_capacity(1);
+  ASSERT_TRUE(command(AdvanceStartCommand{partition(), Offset(kRecords + 6)}));
+  run(std::chrono::seconds(20));  // checkpoints first try one piece of the reserve a second
+  ASSERT_TRUE(files("0000-0/00000000000000000000").empty());
+  disk().sync_dir(replica().find(partition())->log->directory(), [](const Result<void>&) {});
+  run();
+  store.set_capacity(64 * kMiB);
+  ASSERT_TRUE(crash());
+  for (int i = 0; i < 20; ++i, run(Millis(500))) ASSERT_FALSE(replica().damaged()) << i;
+  ASSERT_TRUE(produce("next"));
+  EXPECT_EQ(values(), std::vector<std::string>{"next"});
+}
+
 }  // namespace
 }  // namespace sluice::broker
