@@ -117,6 +117,8 @@ class GroupLog final : private RaftOutput {
 
   VotersRoom voters_room() const { return voters_room_; }
   void set_voters_room(VotersRoom room) { voters_room_ = room; }
+  /// Such a follower may use the last quarter of the reserve, also for the entries before the deletion.
+  void set_delays_deletion(bool delays) { delays_deletion_ = delays; }
 
   // ---- Submitting; leader only ----
   /// Whether an entry of so many bytes would be taken now.
@@ -297,6 +299,7 @@ class GroupLog final : private RaftOutput {
   LogIndex progress_;  ///< the highest index that some leader has committed, as far as this replica knows
   Millis progressed_at_{0};
   VotersRoom voters_room_ = VotersRoom::enough;
+  bool delays_deletion_ = false;
   /// The entry at which this follower has stopped because of its disk.
   struct Declined {
     Term in;

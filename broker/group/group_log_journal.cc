@@ -88,7 +88,8 @@ bool GroupLog::passes_despite_full_disk(RaftMessage& append) {
   if (append.kind != RaftMessage::Kind::append || append.acknowledged || append.term < term()) return true;
   const auto declines = [this](bool has_records) {
     return context_.disk_exhausted && group_ != kControllerGroup &&
-           (voters_room_ == VotersRoom::enough || context_.reserve_nearly_gone || (has_records && is_behind()));
+           (voters_room_ == VotersRoom::enough || (context_.reserve_nearly_gone && !delays_deletion_) ||
+            (has_records && is_behind()));
   };
   // The leader would answer each refusal with the same entries. Its heartbeats still pass.
   if (declined_ && declined_->in == append.term && declines(declined_->has_records)) return false;

@@ -145,6 +145,7 @@ class Replica final : private GroupLog::Events {
   /// The rest of the disk's reserve is kept for work that has begun, and for deletions.
   bool reserve_spent() const { return context_.reserve_spent; }
   void set_voters_room(VotersRoom room) { log_.set_voters_room(room); }
+  void set_delays_deletion(bool delays) { log_.set_delays_deletion(delays); }
   bool stopped() const { return group_.stopped; }
 
   // ---- Damage; see GroupShared ----

@@ -17,6 +17,19 @@ constexpr std::uint64_t kMostGarbage = 1U << 30;
 constexpr Nanos kProducersWait = std::chrono::seconds(5);
 constexpr Nanos kReleaseEvery = std::chrono::milliseconds(250);
 
+/// Whether a deletion or a trim needs this follower, which lacks only entries that are not committed.
+bool delays_deletion(const Replica& replica, const ApplyObserver& observer) {
+  const GroupLog& log = replica.log();
+  if (replica.stopped() || replica.held() || log.leads() || log.leader() == NodeId() || log.is_behind() ||
+      log.voters_room() == VotersRoom::enough)
+    return false;
+  return std::any_of(replica.partitions().begin(), replica.partitions().end(), [&](const auto& item) {
+    const Partition& partition = *item.second;
+    return observer.is_being_deleted(item.first) ||
+           (partition.log && partition.log->start_offset() > partition.state.start_offset());
+  });
+}
+
 }  // namespace
 
 void Shard::check_space(std::size_t unspilled_bytes) {
@@ -29,6 +42,8 @@ void Shard::check_space(std::size_t unspilled_bytes) {
   context_.disk_exhausted = space_.exhausted() || journal_disk.exhausted();
   context_.reserve_spent = space_.spent();
   context_.reserve_nearly_gone = space_.nearly_gone();
+  if (context_.reserve_nearly_gone)
+    for (const auto& one : replicas_) one->set_delays_deletion(delays_deletion(*one, context_.observer));
   if (journal_->waits_for_space() && !journal_disk_ && now >= next_release_) {
     next_release_ = now + kReleaseEvery;
     // If all groups go on without this node, it keeps enough to free its disk later.

@@ -100,5 +100,23 @@ TEST_F(FullFollower, TheFilesThatItHasDroppedAreNoDamageAfterACrash) {
   EXPECT_EQ(records(*full).size(), 3U);
 }
 
+TEST_F(FullFollower, ATrimGetsTheLastQuarterOfItsReserve) {
+  form();
+  full->reserve_bytes = 2U << 20;
+  crash(*full);
+  run(Seconds(2));
+  need_the_full_one();
+  for (int nth = 0; nth < 300; ++nth, step()) full->store.set_capacity(full->store.used_bytes());
+  bool commits = true;
+  for (int nth = 0; nth < 1'000 && commits; ++nth) {
+    const auto answer = first->send(std::string(8'000, 'p'));
+    commits = reaches([&] { return answer->has_value(); });
+  }
+  ASSERT_FALSE(commits);
+  ASSERT_EQ(full->files("/reserve-").size(), 3U);
+  trim(1);  // it frees nothing, as if another program took the space
+  EXPECT_TRUE(reaches([&] { return start_of(*first) == 1; }));
+}
+
 }  // namespace
 }  // namespace sluice::broker
