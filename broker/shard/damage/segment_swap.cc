@@ -10,6 +10,7 @@ namespace {
 /// An abandoned copy frees some space only until it begins again.
 constexpr Nanos kSwapsOutlastLackFor = std::chrono::seconds(15);
 constexpr std::uint64_t kFutileSwapBytesASecond = 4U << 20;
+constexpr Nanos kFailedCutRests = std::chrono::seconds(5);
 constexpr double kLeastCutBytes = 128U << 10;
 
 /// The journal may still have runs for the segments of a replica that recovers.
@@ -33,12 +34,20 @@ void SegmentSwap::look() {
   if (repair_) return;
   auto next = site_.space.full() ? best_cut() : std::nullopt;
   cut_at_ = next ? std::optional(std::get<Offset>(*next)) : std::nullopt;
+  if (!next && cuts_again_at_ && now >= *cuts_again_at_) forget_failed_cuts();
   if (!next && now < wanted_until_ && now >= rests_until_) {
     next = first_after(last_);
     if (!next) next = first_after(std::nullopt);
   }
   if (!next) return;
   site_.context.observer.allows_repairs() ? begin_at(*next) : site_.context.observer.ask_for_repairs();
+}
+
+/// The disk may have more room by now.
+void SegmentSwap::forget_failed_cuts() {
+  cuts_again_at_.reset();
+  for (const auto& replica : site_.replicas)
+    for (const auto& [id, partition] : replica->partitions()) partition->uncut_start = Offset(0);
 }
 
 /// A part of a segment counts by its share of the offsets.
@@ -97,13 +106,16 @@ storage::Progress SegmentSwap::step() {
   if (cut_at_ ? may_swap(replica, id) : may_take_from_leader(replica, id)) {
     const auto progress = repair_->step();
     if (progress && *progress != storage::Progress::done) return *progress;
+    const SteadyTime rested =
+        site_.context.clock.steady() + std::chrono::seconds(repair_->bytes() / kFutileSwapBytesASecond);
     if (progress) {
       replica.count_log(*replica.find(id));
       replica.renew_checkpoint();
     } else if (cut_at_) {
       replica.find(id)->uncut_start = *cut_at_;
+      cuts_again_at_ = std::max<SteadyTime>(cuts_again_at_.value_or(rested), rested + kFailedCutRests);
     } else {
-      rests_until_ = site_.context.clock.steady() + std::chrono::seconds(repair_->bytes() / kFutileSwapBytesASecond);
+      rests_until_ = rested;
     }
   }
   cancel(group);

@@ -33,6 +33,7 @@ class SegmentSwap {
   using Place = std::tuple<RaftGroupId, PartitionId, Offset>;  ///< of an offset in a segment
   std::optional<Place> first_after(const std::optional<Place>& place) const;
   std::optional<Place> best_cut() const;
+  void forget_failed_cuts();
   void begin_at(const Place& place);
 
   DamageSite& site_;
@@ -40,6 +41,7 @@ class SegmentSwap {
   std::optional<Offset> cut_at_;  ///< the log's start, if the last swap was a cut
   std::unique_ptr<Repair> repair_;
   SteadyTime wanted_until_{0}, rests_until_{0};
+  std::optional<SteadyTime> cuts_again_at_;  ///< set after a cut has failed
 };
 
 }  // namespace sluice::broker

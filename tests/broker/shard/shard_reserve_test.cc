@@ -136,5 +136,19 @@ TEST_F(ShardReserve, AStartFindsNoDamageInTrimmedDirectWrites) {
   EXPECT_EQ(values(), std::vector<std::string>{"next"});
 }
 
+TEST_F(ShardReserve, APartOfASegmentIsFreedOnceItsRestFits) {
+  // The small records make the rest look smaller than it is.
+  for (int i = 0; i < 103; ++i) ASSERT_TRUE(produce(i < 100 ? "small" : large));
+  checkpoint();
+  for (int i = 0; i < 10; ++i, run(Millis(500))) store.set_capacity(store.used_bytes() + 120'000);
+  ASSERT_TRUE(command(AdvanceStartCommand{partition(), Offset(kRecords + 100)}));
+  run(std::chrono::seconds(4));
+  ASSERT_EQ(replica().find(partition())->uncut_start, Offset(kRecords + 100));
+  store.set_capacity(store.used_bytes() + 250'000);
+  run(std::chrono::seconds(5));
+  expect_room();
+  EXPECT_EQ(values(), std::vector<std::string>(3, large));
+}
+
 }  // namespace
 }  // namespace sluice::broker
