@@ -52,6 +52,7 @@ void Connection::start(std::shared_ptr<TlsServer> tls, AwaitedLogins* logins) {
   tls_ = std::move(tls);
   logins_ = logins;
   if (awaits_login_ && logins_ != nullptr) logins_->add(*this);
+  if (spares_reserve_) spare_reserve();
   advance();
 }
 
@@ -88,7 +89,13 @@ void Connection::await_login() {
   if (!std::exchange(awaits_login_, true) && logins_ != nullptr) logins_->add(*this);
 }
 
+void Connection::spare_reserve() {
+  spares_reserve_ = true;
+  if (logins_ != nullptr && logins_->limit().uses_reserve(encrypted())) await_login();
+}
+
 void Connection::logged_in() {
+  spares_reserve_ = false;
   if (std::exchange(awaits_login_, false) && logins_ != nullptr) logins_->remove(*this);
 }
 
@@ -380,6 +387,7 @@ void Connection::on_read(Result<std::size_t> size) {
   if (std::exchange(shakes_hands_, false)) secured();
   frames_.commit(*size);
   if (tls_ && !switch_to_tls()) return;
+  if (shakes_hands_ && spares_reserve_) spare_reserve();
   advance();
 }
 

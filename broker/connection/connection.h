@@ -144,6 +144,8 @@ class Connection : public ConnectionMemory::Account, public std::enable_shared_f
   void await_login();
   /// Ends await_login(). Does nothing if no login is awaited.
   void logged_in();
+  /// For an open node with users: calls await_login() if the connection has, or later gets, a place of their reserve.
+  void spare_reserve();
   /// Counts the connection for its user until it closes, or until leave_place(). Errors: busy; the login must fail then.
   Result<void> take_place(const PlaceClaim& claim);
   void leave_place() { place_.reset(); }
@@ -221,7 +223,7 @@ class Connection : public ConnectionMemory::Account, public std::enable_shared_f
   bool writing_ = false;
   bool advancing_ = false;
   bool output_due_ = false;  // see output_changes_soon()
-  bool awaits_login_ = false;
+  bool awaits_login_ = false, spares_reserve_ = false;
   bool shakes_hands_ = false;
   /// The phase only moves forward. A draining connection finishes its work; a closing one only writes its output.
   enum class Phase : std::uint8_t { open, draining, closing, closed } phase_ = Phase::open;

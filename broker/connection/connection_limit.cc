@@ -11,4 +11,9 @@ Result<UserPlaces::Place> ConnectionLimit::take_place(const PlaceClaim& claim, b
   return users_->take(claim, used(), max_);
 }
 
+bool ConnectionLimit::uses_reserve(bool encrypted) const {
+  const auto is_beyond = [](std::size_t taken, std::size_t most) { return taken > most - most / 10; };
+  return is_beyond(used(), max_) || (encrypted && tls_ && is_beyond(tls_->connections, tls_->max_connections));
+}
+
 }  // namespace sluice::broker

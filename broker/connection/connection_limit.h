@@ -45,6 +45,8 @@ class ConnectionLimit {
   LoginPlaces& logins() { return logins_; }
   /// Counts a connection that has entered for its user. Errors: busy.
   Result<UserPlaces::Place> take_place(const PlaceClaim& claim, bool encrypted);
+  /// Whether the newest connection has a place of the users' reserve.
+  bool uses_reserve(bool encrypted) const;
   const UserPlaces& users() const { return *users_; }
 
  private:

@@ -12,8 +12,9 @@
 namespace sluice::broker {
 
 /// A node to which nobody can log in needs no reserve.
+inline bool needs_reserve(const AuthView& view) { return !view.users().empty() || !view.issuers().empty(); }
 inline bool needs_place(const AuthView& view, const Login& login) {
-  return login.is_user() || (login.is_anonymous() && (!view.users().empty() || !view.issuers().empty()));
+  return login.is_user() || (login.is_anonymous() && needs_reserve(view));
 }
 /// For Connection::take_place().
 inline PlaceClaim place_claim_of(const AuthView& view, const Login& login) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/connection/login_review.h"
 #include "broker/kafka/handlers.h"
 #include "broker/kafka/large_request.h"
 #include "broker/kafka/long_requests.h"
@@ -62,6 +63,7 @@ KafkaSession::KafkaSession(std::unique_ptr<Stream> stream, std::shared_ptr<const
                  kafka::FrameReader(context->settings.max_request_bytes), context->settings.limits, *context->stats),
       context_(std::move(context)) {
   if (access().view().policy().login) require_login();
+  if (needs_reserve(access().view())) spare_reserve();
 }
 
 void KafkaSession::ended() {

@@ -68,6 +68,7 @@ bool KafkaSession::review_login() {
       logged_in();
       allow_frames_of(context_->settings.max_request_bytes);
     }
+    if (needs_reserve(view)) spare_reserve();
     return true;
   }
   const std::string_view objection = view.objection(caller_->login, confidential());
@@ -106,6 +107,7 @@ void KafkaSession::begin_login(KafkaCall& call, std::string_view mechanism) {
       leave_place();
       take_login({});
       if (view.policy().login) require_login();
+      spare_reserve();
     }
   }
   sasl_->exchange = access().begin_sasl(*chosen, peer());

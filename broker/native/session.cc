@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/connection/login_review.h"
 #include "broker/native/handlers.h"
 #include "broker/native/long_questions.h"
 #include "protocol/base/log.h"
@@ -54,6 +55,7 @@ NativeSession::NativeSession(std::unique_ptr<Stream> stream, std::shared_ptr<Nat
       context_(std::move(context)),
       publish_window_bytes_(publish_window_bytes) {
   if (access().view().policy().login && !owner()) await_login();
+  if (needs_reserve(access().view())) spare_reserve();
 }
 
 // ---- Frames in ----

@@ -146,6 +146,7 @@ bool NativeSession::review_login() {
   const AuthView& view = access().view();
   if (!welcomed_) {
     if (view.policy().login && !owner() && !awaits_login()) await_login();
+    if (needs_reserve(view)) spare_reserve();
     return true;
   }
   if (!loses_login()) return true;

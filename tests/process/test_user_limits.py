@@ -1,4 +1,6 @@
 """One user can't take all of a node: the reserve of connections, and the amounts of `sluice auth limit`."""
+import socket
+
 import wire
 from broker import wait_until
 from issuer_case import IssuerTest
@@ -60,6 +62,22 @@ class Anonymous(LimitTest):
         self.assertRaisesRegex(NativeError, "without a login have 90", self.native)
         self.assertRaises(ConnectionError, self.kafka().produce)
         self.assertIn("without a login have the most", self.problems()["connections_nearly_used_up"])
+        self.assertEqual(self.kafka().log_in("PLAIN", "shop", shop).produce(), 0)
+
+
+class Silent(LimitTest):
+    BROKER = {"settings": Anonymous.BROKER["settings"] | {"kafka.max_connections": 320}}
+
+    def test_silent_native_connections_leave_the_reserve_to_users(self):
+        shop = self.add("shop --produce t")
+        for _ in range(330):
+            self.addCleanup(socket.create_connection(("127.0.0.1", self.node.native_port)).close)
+        self.assertFalse(self.native(shop).publish("t", wire.record_batch([b"x"])).HasField("error"))
+
+    def test_silent_kafka_connections_leave_the_reserve_to_users(self):
+        shop = self.add("shop --produce t")
+        for _ in range(330):
+            self.kafka()
         self.assertEqual(self.kafka().log_in("PLAIN", "shop", shop).produce(), 0)
 
 
