@@ -45,6 +45,7 @@ Result<HeldInstance> held_instance_of(const native::pb::Register& asked) {
                     .weight = std::max(told.weight(), 1U),
                     .tags = {told.tags().begin(), told.tags().end()},
                     .external = asked.external()};
+  if (asked.resumes() && !asked.external()) instance.node = told.node().substr(0, Instance::kMostTextBytes);
   for (const auto& meta : told.meta()) instance.meta[meta.key()] = meta.value();
   for (const auto& one : told.endpoints())
     instance.endpoints.push_back(

@@ -1,4 +1,7 @@
 """The frames of discovery, sent by hand to a real broker."""
+import signal
+
+from broker import wait_until
 from consul import ConfigTest
 from native_client import Messages, NativeClient, NativeError
 
@@ -20,6 +23,20 @@ class Frames(ConfigTest):
             older.ask("DEREGISTER", key=key, token=1)
         self.client().ask("REGISTER", instance=instance, token=2, resumes=True)
         self.assertEqual(self.states("orders"), {"orders": "up"})
+
+    def test_a_removed_instance_does_not_resume_under_another_host(self):
+        log = self.scratch / "log"
+        program = self.start("reply", "orders.price", "--echo", "--register", stderr=self.enterContext(log.open("wb")))
+        wait_until(lambda: self.run_cli("request", "orders.price", "x").status == 0, "an answer")
+        instance, = self.states("orders")
+        program.send_signal(signal.SIGSTOP)
+        self.node.kill()
+        self.node.settings["kafka.advertise"] = "localhost"  # the host of all programs on loopback
+        self.node.start()
+        self.ok("service", "remove", "orders", instance)
+        program.send_signal(signal.SIGCONT)
+        wait_until(lambda: "has removed it" in log.read_text() or self.states("orders"), "its return")
+        self.assertEqual(self.states("orders"), {})
 
     def test_clients_write_only_sound_routes(self):
         for key, value in (("instance/a/b/c", b"{}"), ("route/Orders", b"{}"), ("route/a", b"{"), ("route/a", b'{"split":[]}')):

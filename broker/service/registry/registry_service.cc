@@ -87,12 +87,15 @@ bool RegistryService::may_serve(const Caller& caller, std::string_view key) cons
 
 void RegistryService::add(const CallerPtr& caller, std::optional<HolderId> holder, HeldInstance held,
                           InstanceDone done) {
+  const std::string last_node = held.instance.node;
   if (auto sound = complete_instance(held.instance, address_of(*caller), advertised_host()); !sound)
     return done(fail(sound.error()));
   if (auto room = hosts_.check_room(holder); !room) return done(fail(room.error()));
   if (holder) holders_.open(*holder);
   Instance instance = std::exchange(held.instance, {});
   Registration asked{caller, holder, std::move(held), instance.key()};
+  if (asked.held.resumes)
+    asked.last_key = Instance{.service = instance.service, .id = instance.id, .node = last_node}.key();
   hosts_.place(holder, std::move(instance), origin_of(*caller),
                [this, asked = std::move(asked), done = std::move(done)](Result<Instance> placed) mutable {
                  if (!placed) return done(fail(placed.error()));
@@ -140,7 +143,8 @@ Result<void> RegistryService::draft_registration(InstanceDraft& draft, const Reg
   const InstanceHolders::Hold* const hold = holders_.find(asked.key);
   if (asked.held.resumes && hold != nullptr && hold->token != asked.held.token)
     return fail(Errc::in_use, "a newer registration has the same service, host and id");
-  if (asked.held.resumes && draft.is_barred(asked.key)) return fail(Errc::not_found, "somebody has removed it");
+  if (asked.held.resumes && !draft.find(asked.key) && (draft.is_barred(asked.key) || draft.is_barred(asked.last_key)))
+    return fail(Errc::not_found, "somebody has removed it");
   Instance instance = asked.held.instance;
   if (const ServiceSummary* const service = view_.service(instance.service)) instance.service = service->name;
   const std::vector<InstancePtr> replaced = replaced_by(draft, asked);

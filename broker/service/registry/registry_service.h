@@ -73,6 +73,7 @@ class RegistryService final : public InstanceKeeper {
     std::optional<HolderId> holder;
     HeldInstance held;
     std::string key;
+    std::string last_key = {};  ///< of one that resumes; it differs if the program had another address
   };
   struct WrittenRollout {
     std::string version;

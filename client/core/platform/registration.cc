@@ -21,6 +21,12 @@ Error taken_over() {
   return make_error(ErrorCode::in_use, "a newer registration has the same service, host and id; give each its own id");
 }
 
+/// A key is `instance/SERVICE/NODE/ID`. An empty key has an empty node.
+std::string node_in_instance_key(const std::string& key) {
+  const std::size_t begin = key.find('/', key.find('/') + 1) + 1;
+  return key.substr(begin, key.find('/', begin) - begin);
+}
+
 }  // namespace
 
 void Registration::Impl::start(SteadyTime deadline, Done done) {
@@ -128,6 +134,7 @@ void Registration::Impl::attach() {
   id_ = connection_->new_id();
   connection_->listen(id_, [self = shared_from_this()](const native::Frame& frame) { self->take(frame); }, false);
   frame_.set_resumes(!key.empty());
+  frame_.mutable_instance()->set_node(node_in_instance_key(key));
   sent_refusals_.clear();
   amending_ = false;
   sent_ = wishes_;
