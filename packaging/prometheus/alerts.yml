@@ -4,6 +4,7 @@ groups:
   - name: sluice
     rules:
       # This covers all problems without a rule below. The error of one node is a warning at the others.
+      # node_replaced waits a minute more, because a node without replicas has it during a restart.
       - alert: SluiceProblem
         expr: |
           max by (job, code, subject, severity) (sluice_problem{severity="error", code!="groups_without_leader"})
@@ -11,6 +12,8 @@ groups:
           max by (job, code, subject, severity) (sluice_problem{
             code!~"groups_without_leader|nodes_down|replicas_behind|service_without_instances|transaction_stuck",
             code!~"queue_lost|queue_dead|queue_no_workers|queue_long_running|queue_retention|queue_limit"})
+          unless on (job, code, subject)
+          (sluice_problem{code="node_replaced"} unless on (job, code, subject) sluice_problem offset 1m)
         for: 1m
         annotations:
           summary: "{{ $labels.code }} {{ $labels.subject }}: `sluice status` says what to do"

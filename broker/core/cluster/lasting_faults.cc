@@ -28,8 +28,12 @@ void LastingFaults::look(const ClusterHealth& health, const std::set<NodeId>& st
   for (const ClusterHealth::Member& member : health.members) {
     const NodeId id = member.row.id;
     const auto known = before.find(id);
-    if (known != before.end() && (stopping.contains(id) || member.down || member.in_sync < member.replicas))
-      restarts_[id] = std::max(known->second - kLookEvery, Millis(0));
+    const bool is_away = stopping.contains(id) || member.down || member.in_sync < member.replicas;
+    if (known == before.end() || !is_away) continue;
+    Restart& restart = restarts_[id] = known->second;
+    // One look proves no crash, because the first report of a node arrives before the node counts as up.
+    count(restart.crashed, member.down && !stopping.contains(id), kLooksOfHandOver);
+    restart.left = restart.crashed == 0 ? Millis(0) : std::max(restart.left - kLookEvery, Millis(0));
   }
 }
 
@@ -37,7 +41,7 @@ void LastingFaults::filter(ClusterHealth& health) const {
   for (ClusterHealth::Member& member : health.members) {
     if (joining_ > 0 && is_absent_newcomer(member)) member.down = member.replaced = false;
     const auto restart = restarts_.find(member.row.id);
-    member.restarts = restart != restarts_.end() && restart->second > Millis(0);
+    member.restarts = restart != restarts_.end() && restart->second.left > Millis(0);
   }
   // A node that stops in order has no group left when it is down. So these groups have lost their leader by a failure.
   const bool has_failure =

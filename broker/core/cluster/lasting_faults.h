@@ -22,7 +22,7 @@ class LastingFaults {
   /// `stopping`: the nodes whose last report has announced a stop.
   void look(const ClusterHealth& health, const std::set<NodeId>& stopping);
   /// The node has announced a stop. It may be down before the next look.
-  void begin_restart(NodeId node) { restarts_.try_emplace(node, kRestartWithin); }
+  void begin_restart(NodeId node) { restarts_.try_emplace(node, Restart{kRestartWithin, kLooksOfHandOver}); }
   /// Removes the faults that are too young, and marks the members that restart.
   void filter(ClusterHealth& health) const;
   /// Whether this node is still making its links. Its picture of the cluster says nothing to other nodes then.
@@ -31,12 +31,16 @@ class LastingFaults {
  private:
   /// A node dials again within a second, and a new one starts a second time.
   static constexpr int kLooksOfHandOver = 2, kLooksOfStart = 6;
+  struct Restart {
+    Millis left;
+    int crashed;  ///< counts as the faults below do
+  };
 
   // Each fault counts after so many further looks that find it.
   int leaderless_ = 0, behind_ = 0, unlinked_ = 0, joining_ = 0;
   int starting_ = kLooksOfStart;
-  /// The time that each restart has left. It ends when the node is in sync, so a node that keeps stopping gets no new one.
-  std::map<NodeId, Millis> restarts_;
+  /// A restart ends when the node is in sync, so a node that keeps stopping gets no new one.
+  std::map<NodeId, Restart> restarts_;
 };
 
 }  // namespace sluice::broker

@@ -189,9 +189,9 @@ struct Finder {
     for (const ClusterHealth::Member& member : members)
       for (Problem& problem : found)
         problem.is_planned |=
-            member.restarts &&
-            ((problem.code == "nodes_down" && problem.subject == std::to_string(member.row.id.value)) ||
-             (problem.code == "replicas_behind" && std::ranges::all_of(members, is_excused)));
+            member.restarts && (((problem.code == "nodes_down" || problem.code == "node_replaced") &&
+                                 problem.subject == std::to_string(member.row.id.value)) ||
+                                (problem.code == "replicas_behind" && std::ranges::all_of(members, is_excused)));
   }
 
   void zones() {

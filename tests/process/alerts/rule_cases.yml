@@ -60,6 +60,9 @@ tests:
       - {series: 'sluice_problem{job="sluice",instance="a",code="node_replaced",subject="3",severity="warning"}', values: 1+0x40}
       - {series: 'sluice_cluster_node_up{job="sluice",instance="a",node="3"}', values: 0+0x40}
     promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 1m
+        exp_samples: []
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 35m
         exp_samples: [{labels: '{alertname="SluiceProblem"}', value: 1}]

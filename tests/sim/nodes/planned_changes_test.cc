@@ -16,7 +16,8 @@ struct PlannedChanges : QuietTrio {
       for (const Machine* const node : running())
         if (!node->life()->api(0).context().draining)
           node->life()->unit(0).own_status([seen](const NodeStatus& status) {
-            for (const char* const code : {"groups_without_leader", "link_broken", "replicas_behind", "nodes_down"})
+            for (const char* const code :
+                 {"groups_without_leader", "link_broken", "replicas_behind", "nodes_down", "node_replaced"})
               for (const Problem& one : status.problems)
                 if (one.code == code) seen->insert(one.code + (one.is_planned ? " as planned" : ""));
           });
@@ -35,6 +36,31 @@ TEST_F(PlannedChanges, ARestartShowsOnlyThatTheNodeIsDown) {
   node.die(false);
   run_for(Millis(3'000));
   EXPECT_EQ(problems_during(Millis(100)), Codes{"nodes_down"});
+}
+
+TEST_F(PlannedChanges, ACrashEndsARestart) {
+  Machine& node = controller();
+  node.stop();
+  run_for(Millis(3'000));
+  node.boot();
+  await("the others have its report", [&] {
+    return std::ranges::none_of(running(), [&](const Machine* one) {
+      return one != &node && one->life()->api(0).context().service<NodeReports>().is_stopping(node.id());
+    });
+  });
+  node.die(false);
+  run_for(Millis(3'000));
+  EXPECT_EQ(problems_during(Millis(100)), Codes{"nodes_down"});
+}
+
+TEST_F(PlannedChanges, ANodeWithoutReplicasRestartsAsPlanned) {
+  Machine& node = add_machine();
+  node.boot();
+  await("it has joined", [&] { return node.serves(); });
+  run_for(Millis(1'000));
+  node.stop();
+  run_for(Millis(4'000));
+  EXPECT_EQ(problems_during(Millis(100)), Codes{"node_replaced as planned"});
 }
 
 TEST_F(PlannedChanges, ANodeThatStaysAwayIsNoRestart) {
