@@ -8,7 +8,7 @@
 //   last i64, jobs u32, bytes u32, next due i64, last due i64, head i64, lowest i64, highest i64, kind u8
 //
 // From level 3 on, a blocked run ends with its key (u64). So does a run that holds its key, which has 64 added to its kind.
-// An amended run has 128 added to its kind, and ends with its attempts (u32).
+// An amended run has 128 added to its kind. It ends with its attempts (u32), and so does a run that holds its key.
 //
 // Invariants: runs do not overlap. No run and no block is empty. Owner: the state of a queue in a partition.
 #pragma once
