@@ -18,6 +18,7 @@ namespace {
 
 using native::FrameKind;
 
+constexpr std::uint32_t kDeletionPollMs = 50;
 constexpr Millis kCreateTimeout{10'000};
 
 void fill_partition(const NativeCall& call, const TopicInfo& topic, std::size_t index,
@@ -93,6 +94,8 @@ void answer_layout(NativeCall& call, const native::pb::Layout& asked, const Crea
       native::pb::Error& error = *reply.add_errors();
       call.fill(error, *missing);
       error.set_topic(name);
+      if (visible && topic != nullptr && topic->phase == TopicPhase::deleting)
+        error.set_retry_after_ms(kDeletionPollMs);
     } else if (!found_by_pattern(*topic, patterns, asked.all())) {
       fill_topic(call, *topic, asked.with_settings(), *reply.add_topics());
     }

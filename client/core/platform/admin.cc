@@ -168,8 +168,12 @@ struct DeletingTopic : std::enable_shared_from_this<DeletingTopic> {
           if (!answer) return self->done(answer.error());
           pb::LayoutReply reply;
           if (auto parsed = parse_header(*answer, reply); !parsed) return self->done(to_public(parsed.error()));
-          if (reply.errors_size() != 0 && to_public(reply.errors(0)).code == ErrorCode::unknown_topic)
-            return self->done(to_public(reply.errors(0)));
+          if (reply.errors_size() != 0 && to_public(reply.errors(0)).code == ErrorCode::unknown_topic) {
+            self->awaits_other = reply.errors(0).retry_after_ms() != 0;
+            return self->awaits_other ? self->look_up_later("the topic is still being deleted")
+                                      : self->done(to_public(reply.errors(0)));
+          }
+          if (self->awaits_other) return self->deny();  // the name has a new topic already
           self->remove(reply.topics_size() != 0 ? std::string(reply.topics(0).topic_id()) : std::string());
         });
   }
@@ -179,31 +183,32 @@ struct DeletingTopic : std::enable_shared_from_this<DeletingTopic> {
     auto question = std::make_shared<pb::DeleteTopic>();
     id.empty() ? question->set_name(name) : question->set_topic_id(id);
     question->set_timeout_ms(timeout_ms);
-    core->cluster.ask(
-        FrameKind::delete_topic, question, false, deadline,
-        [self = shared_from_this(), by_id = !id.empty()](Result<native::Frame> answer) {
-          if (answer) return self->done(Result<void>());
-          const ErrorCode code = answer.error().code;
-          if (by_id && !self->meets_creation && code == ErrorCode::unauthorized) return self->remove({});
-          if (code != ErrorCode::unknown_topic_id) return self->done(answer.error());
-          if (self->meets_creation)
-            return self->done(make_error(ErrorCode::unknown_topic, "there is no topic '" + self->name + "'"));
-          self->is_sent = false;
-          // The node lags, or somebody else was faster.
-          constexpr Nanos kPause = std::chrono::milliseconds(50);
-          Clock& clock = self->core->runtime->clock();
-          if (clock.steady() + kPause >= self->deadline)
-            return self->done(
-                make_error(ErrorCode::timed_out, "the node did not learn the topic's present id in time", true));
-          clock.call_after(kPause, [self] { self->look_up(); });
-        });
+    core->cluster.ask(FrameKind::delete_topic, question, false, deadline,
+                      [self = shared_from_this(), by_id = !id.empty()](Result<native::Frame> answer) {
+                        if (answer) return self->done(Result<void>());
+                        const ErrorCode code = answer.error().code;
+                        if (by_id && !self->meets_creation && code == ErrorCode::unauthorized) return self->remove({});
+                        if (code != ErrorCode::unknown_topic_id) return self->done(answer.error());
+                        if (self->meets_creation) return self->deny();
+                        self->is_sent = false;
+                        // The node lags, or somebody else was faster.
+                        self->look_up_later("the node did not learn the topic's present id in time");
+                      });
   }
+  void look_up_later(const char* why_too_late) {
+    constexpr Nanos kPause = std::chrono::milliseconds(50);
+    Clock& clock = core->runtime->clock();
+    if (clock.steady() + kPause >= deadline) return done(make_error(ErrorCode::timed_out, why_too_late, true));
+    clock.call_after(kPause, [self = shared_from_this()] { self->look_up(); });
+  }
+  void deny() { done(make_error(ErrorCode::unknown_topic, "there is no topic '" + name + "'")); }
 
   std::shared_ptr<Core> core;
   std::string name;
   SteadyTime deadline{0};
   std::uint32_t timeout_ms = 0;
   bool is_sent = false, meets_creation = false;
+  bool awaits_other = false;  ///< an earlier deletion is under way
   UniqueFunction<void(Result<void>)> done;
 };
 

@@ -221,6 +221,20 @@ TEST_F(ClientOutages, ADeletionThatTimedOutSparesTheNextTopicOfItsName) {
   EXPECT_NE(view().find("t"), nullptr);
 }
 
+TEST_F(ClientOutages, ADeletionWaitsForOneThatIsUnderWay) {
+  grow_to(3);
+  create("t", 12);
+  // The first deletion has to wait for the election of new leaders.
+  machine(NodeId(view().leadership(broker::kControllerGroup).leader == NodeId(3) ? 2 : 3)).pause(5s);
+  const Admin other = add_process().client.admin();
+  other.delete_topic("t").forget();
+  ASSERT_TRUE(runs_until(
+      [this] { return view().find("t") != nullptr && view().find("t")->phase == broker::TopicPhase::deleting; }));
+  const auto second = outcome_of(other.delete_topic("t"));
+  EXPECT_TRUE(!second && second.error().code == ErrorCode::unknown_topic);
+  EXPECT_EQ(view().find("t"), nullptr);
+}
+
 TEST_F(ClientOutages, CreationsAndDeletionsKeepTheirOrderWithoutAWait) {
   add_nodes(1);
   create("t", 1);
