@@ -52,8 +52,11 @@ class CompactionSchedule {
     Offset below{0};
     bool is_answered = false;
     std::optional<std::function<bool(std::string_view key)>> kept = {};  ///< nullopt: nothing may be purged
+    /// When it was first asked, when it was last asked again after a failure, and when a purge last needed it.
+    SteadyTime first_at{0}, repeated_at{0}, needed_at{0};
   };
   std::shared_ptr<PurgeCheck>& purge_check() { return purge_check_; }
+  const std::shared_ptr<PurgeCheck>& purge_check() const { return purge_check_; }
 
  private:
   /// The part that the next pass would scan.

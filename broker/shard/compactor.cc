@@ -19,6 +19,8 @@ constexpr int kMostStepsASlice = 2048;  // the clock of a simulator stands still
 constexpr std::size_t kMostPartitionsALook = 128;
 /// Between two slices, while the journal writes and while it can't keep up. Without any slice the disk would fill.
 constexpr Nanos kRestBesideWrites = std::chrono::milliseconds(1), kRestBesideBacklog = std::chrono::milliseconds(10);
+/// An election or a restart delays a purge for less than this.
+constexpr Nanos kPurgePatience = std::chrono::minutes(1);
 
 }  // namespace
 
@@ -61,7 +63,10 @@ std::optional<CompactionSchedule::Due> Compactor::due_pass(const Key& key, Compa
   if (!due || due->plan.purge_below == Offset(0)) return due;
   auto& check = schedule.purge_check();
   if (!check || (check->is_answered && !check->kept)) {
+    const SteadyTime first_at = check && facts.now - check->needed_at < kPurgePatience ? check->first_at : facts.now;
     check = std::make_shared<CompactionSchedule::PurgeCheck>();
+    check->first_at = first_at;
+    check->repeated_at = facts.now;
     check->below = due->plan.purge_below;
     context_.observer.check_tombstones(key.second, check->below,
                                        [check](std::optional<ApplyObserver::KeptTombstones> kept) {
@@ -69,6 +74,7 @@ std::optional<CompactionSchedule::Due> Compactor::due_pass(const Key& key, Compa
                                          check->kept = std::move(kept);
                                        });
   }
+  check->needed_at = facts.now;
   if (const auto& kept = check->kept) {
     due->plan.purge_below = std::min(due->plan.purge_below, check->below);
     due->plan.keeps_tombstone = *kept;
@@ -222,9 +228,16 @@ bool Compactor::wants_checkpoint(const Replica& replica) const {
 
 void Compactor::report(ShardReport& into) const {
   for (const auto& [key, schedule] : schedules_) {
-    if (schedule.failure().empty()) continue;
+    const auto& check = schedule.purge_check();
+    const bool purge_waits = check && !check->kept && check->repeated_at - check->first_at >= kPurgePatience &&
+                             context_.clock.steady() - check->needed_at < kPurgePatience;
+    if (schedule.failure().empty() && !purge_waits) continue;
     ++into.failing_compactions;
-    into.compaction_failure = schedule.failure();
+    if (!schedule.failure().empty())
+      into.compaction_failure = schedule.failure();
+    else if (into.compaction_failure.empty())
+      into.compaction_failure = context_.observer.text_of(key.second) +
+                                " keeps its tombstones until no partition of its topic is damaged or unavailable";
   }
 }
 

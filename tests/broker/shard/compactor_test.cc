@@ -57,7 +57,13 @@ struct Compacting : ::testing::Test {
     follower.run_until([&] { return follower.replica().checkpoint_index() == whole.checkpoint; });
   }
 
-  ShardMachine m;
+  struct Machine : ShardMachine {
+    void check_tombstones(const PartitionId&, Offset, TombstonesChecked done) override {
+      done(can_read_topic ? std::optional(KeptTombstones()) : std::nullopt);
+    }
+    bool can_read_topic = true;
+  };
+  Machine m;
 };
 
 TEST_F(Compacting, AQuietTopicLosesItsTombstonesAlsoAfterARestart) {
@@ -74,6 +80,20 @@ TEST_F(Compacting, AQuietTopicLosesItsTombstonesAlsoAfterARestart) {
   m.run(Seconds(100));
   EXPECT_EQ(counters().compaction_passes, passes);
   EXPECT_EQ(m.files(ShardMachine::partition().text()).size(), 2U);
+}
+
+TEST_F(Compacting, APurgeThatWaitsForItsTopicIsReported) {
+  m.can_read_topic = false;
+  create({.delete_retention_ms = 1'000, .max_lag_ms = 10'000});
+  put("a", {});
+  put("b", "2");
+  m.run(Seconds(50));
+  EXPECT_EQ(m.shard().report().failing_compactions, 0U);
+  EXPECT_EQ(after(Seconds(70)), (Values{"(null)", "2"}));
+  EXPECT_EQ(m.shard().report().failing_compactions, 1U);
+  m.can_read_topic = true;
+  EXPECT_EQ(after(Seconds(20)), (Values{"2"}));
+  EXPECT_EQ(m.shard().report().failing_compactions, 0U);
 }
 
 TEST_F(Compacting, APassDuringAWrongClockDoesNotShortenTheLifeOfTombstones) {
