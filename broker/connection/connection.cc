@@ -256,7 +256,7 @@ void Connection::advance() {
   if (phase_ == Phase::closing) {
     frame_since_.reset();
     if (!writing_) linger();
-  } else if (phase_ == Phase::draining) {
+  } else if (phase_ == Phase::draining && !in_large_frame_) {
     frame_since_.reset();
     if (!writing_ && !has_work_under_way()) {
       close();
@@ -272,6 +272,7 @@ void Connection::advance() {
 
 /// While the connection drains, it drops frames that end no work: the client was told that the broker ends.
 bool Connection::next_to_start() {
+  if (in_large_frame_) return next_frame();  // its first pieces may have taken effect, so it needs its answer
   if (phase_ == Phase::draining && !waits_for_client()) return false;
   while (next_frame()) {
     if (phase_ != Phase::draining || ends_work(*waiting_)) return true;

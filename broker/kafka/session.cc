@@ -124,6 +124,11 @@ bool KafkaSession::begin_large_frame(const std::byte* field) {
 Result<std::optional<SharedBytes>> KafkaSession::next_of_large_frame(FrameReader& frames) {
   auto piece = large_->reader.next(frames);
   if (!piece) return fail(Errc::too_large, large_->refusal);
+  // A long list counts as its reply. It can't wait for memory, because such requests would wait for each other.
+  if (const std::size_t bytes = large_->held_bytes(); bytes > LargeRequest::kMostUncounted) {
+    expect_output(bytes);
+    if (memory().short_of_replies()) return fail(Errc::too_large, large_->refusal);
+  }
   return piece;
 }
 
@@ -138,7 +143,10 @@ void KafkaSession::start_frame(SharedBytes frame) {
   if (!admitted_ && !admits(header.api_key)) return;
   if (header.api_key == kafka::ApiKey::metadata) has_outdated_nodes_ = false;
   // After an error, the requests behind this one would overtake it.
-  if (has_outdated_nodes_ && header.api_key == kafka::ApiKey::produce) return drain();
+  if (has_outdated_nodes_ && header.api_key == kafka::ApiKey::produce) {
+    drain();
+    if (!large_) return;
+  }
   const std::uint64_t sequence = first_sequence_ + slots_.size();
   context_->stats->started(header.api_key);
   Slot& slot = slots_.emplace_back();
@@ -158,6 +166,7 @@ void KafkaSession::start_frame(SharedBytes frame) {
   if (large_) {
     if (!large_->reader.has_ended()) return handle_batch_of_large_produce(std::move(call), batch, large_);
     end_large_frame();
+    expect_output(0);
     return handle_end_of_large_produce(*call, *std::exchange(large_, nullptr));
   }
   const Handler handler = find_handler(header.api_key, header.api_version);

@@ -8,7 +8,8 @@
 namespace sluice::kafka {
 namespace {
 
-constexpr std::size_t kStep = 256;  // bytes that are read together
+constexpr std::size_t kStep = 256;                 // bytes that are read together
+constexpr std::size_t kMostPartBytes = 64U << 10;  // because each step reads an incomplete part again
 constexpr std::size_t kTopicIdBytes = 16;
 constexpr std::int16_t kFirstWithTransactionalId = 3;
 
@@ -33,7 +34,8 @@ Result<std::optional<SharedBytes>> LargeProduce::next(sluice::FrameReader& frame
     left_ -= frames.take(used).size();
     if (error_) return fail(*error_);
     if (to_drop_ + to_hand_out_ > left_) return fail(Errc::malformed, "records reach beyond their request");
-    if (kept_.size() > kMostKept) return fail(Errc::too_large, "a request has too much beside its records");
+    if (kept_.size() > kMostKept || kept_.size() - at_ > kMostPartBytes)
+      return fail(Errc::too_large, "a request has too much beside its records");
   }
   has_ended_ = true;
   return SharedBytes::take(std::exchange(kept_, {}));

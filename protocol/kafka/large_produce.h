@@ -17,7 +17,7 @@ namespace sluice::kafka {
 
 class LargeProduce {
  public:
-  static constexpr std::size_t kMostKept = std::size_t{64} << 10;
+  static constexpr std::size_t kMostKept = std::size_t{4} << 20;
 
   LargeProduce(std::size_t frame_bytes, std::size_t most_batch_bytes)
       : left_(frame_bytes), most_batch_bytes_(most_batch_bytes) {}
@@ -27,8 +27,9 @@ class LargeProduce {
   /// Errors: unsupported (another API), malformed, too_large (too much data besides the records).
   Result<std::optional<SharedBytes>> next(sluice::FrameReader& frames);
   bool has_ended() const { return has_ended_; }
-  /// The place of the last batch among all partitions of the request.
-  std::size_t place_of_batch() const { return places_ - 1; }
+  /// The number of partitions so far. The last batch belongs to the last of them.
+  std::size_t places() const { return places_; }
+  std::size_t kept_bytes() const { return kept_.size(); }
   /// A request that has only the partition of the last batch, with null for its records.
   SharedBytes request_of_batch() const;
 

@@ -16,6 +16,7 @@ namespace {
 using kafka::ErrorCode;
 
 constexpr std::int16_t kFirstZstdVersion = 7;
+constexpr const char* kRecordNeedsKey = "a record of a compacted topic needs a key";
 /// In Kafka the time-out bounds only the wait for followers. Here it ends the call, and a client that
 /// is told of a time-out sends its records again. So no call ends before an append on a busy disk does.
 constexpr Millis kLeastTimeout{10'000};
@@ -88,8 +89,7 @@ void fill_in(kafka::ProduceResponse& response, const std::vector<ProducePartResu
       if (result.error) {
         entry.error_code = call.code(*result.error);
         entry.error_message = result.error->message;
-        for (const std::int32_t index : result.keyless)
-          entry.record_errors.push_back({index, "a record of a compacted topic needs a key"});
+        for (const std::int32_t index : result.keyless) entry.record_errors.push_back({index, kRecordNeedsKey});
         entry.current_leader = hints.hint(produced_topic(topic), entry.index, entry.error_code);
         continue;
       }
@@ -161,7 +161,7 @@ void handle_batch_of_large_produce(CallPtr call, const SharedBytes& batch, std::
   auto request = call->decode_here<kafka::ProduceRequest>();
   if (!request) return;
   request->topic_data.front().partition_data.front().records = batch.span();
-  const std::size_t place = large->reader.place_of_batch();
+  const std::size_t place = large->reader.places() - 1;
   large->outcomes.resize(place + 1);
   produce_batches(std::move(call), *request, batch,
                   [large = std::move(large), place](KafkaCall& ended, const kafka::ProduceResponse& response) {
@@ -171,6 +171,9 @@ void handle_batch_of_large_produce(CallPtr call, const SharedBytes& batch, std::
                                               entry.log_append_time_ms};
                     if (entry.error_message && large->messages.size() < LargeRequest::kMostMessages)
                       large->messages[place] = *entry.error_message;
+                    for (const kafka::BatchIndexAndErrorMessage& bad : entry.record_errors)
+                      if (large->keyless.size() < LargeRequest::kMostKeyless)
+                        large->keyless.emplace_back(place, bad.batch_index);
                     ended.reply_nothing();
                   });
 }
@@ -180,6 +183,9 @@ void handle_end_of_large_produce(KafkaCall& call, LargeRequest& large) {
   const auto request = call.decode_here<kafka::ProduceRequest>();
   if (!request) return;
   kafka::ProduceResponse response;
+  LeaderHints hints(call);
+  std::ranges::sort(large.keyless);
+  auto keyless = large.keyless.begin();
   std::size_t place = 0;
   for (const kafka::ProduceTopic& topic : request->topic_data) {
     kafka::ProduceTopicResponse& to = response.responses.emplace_back();
@@ -193,6 +199,9 @@ void handle_end_of_large_produce(KafkaCall& call, LargeRequest& large) {
       entry.base_offset = outcome.base_offset;
       entry.log_start_offset = outcome.log_start_offset;
       entry.log_append_time_ms = outcome.append_time_ms;
+      entry.current_leader = hints.hint(produced_topic(topic), entry.index, entry.error_code);
+      for (; keyless != large.keyless.end() && keyless->first == place; ++keyless)
+        entry.record_errors.push_back({keyless->second, kRecordNeedsKey});
       if (const auto message = large.messages.find(place++); message != large.messages.end())
         entry.error_message = std::move(message->second);
       else if (outcome.code == ErrorCode::message_too_large)
@@ -203,6 +212,7 @@ void handle_end_of_large_produce(KafkaCall& call, LargeRequest& large) {
     }
   }
   response.throttle_time_ms = call.throttle_time_ms(Traffic::produce);
+  response.node_endpoints = hints.take_endpoints();
   finish(call, response, request->acks != 0);
 }
 

@@ -72,6 +72,45 @@ TEST_F(LargeProduceTest, ManySmallBatchesAreTakenOneByOne) {
   }
 }
 
+TEST_F(LargeProduceTest, AStopWaitsForTheRestAndTheReply) {
+  std::vector<std::byte> frame;
+  for (const SharedBytes& piece : kafka::encode_request(1, "test", 9, request()).pieces)
+    frame.insert(frame.end(), piece.data(), piece.data() + piece.size());
+  client_->send_bytes(ByteSpan(frame).first(1000));
+  EXPECT_EQ(store_all(), small_.size());
+  server_->drain(std::chrono::seconds(30), [] {});
+  client_->send_bytes(ByteSpan(frame).subspan(1000));
+  EXPECT_EQ(store_all(), small_.size());
+  EXPECT_EQ(client_->take<kafka::ProduceResponse>(1, 9).responses.size(), 2U);
+  EXPECT_TRUE(client_->ended());
+}
+
+TEST_F(LargeProduceTest, ALongListOfTopicsGetsItsReply) {
+  const std::string name(240, 't');
+  kafka::ProduceRequest many = request();
+  many.topic_data.assign(2000, kafka::ProduceTopic{name, {{PartitionIndex(0), small_}}});
+  client_->send(1, 9, many);
+  EXPECT_EQ(store_all(), 2000 * small_.size());
+  EXPECT_EQ(client_->take<kafka::ProduceResponse>(1, 9).responses.size(), 2000U);
+}
+
+TEST_F(LargeProduceTest, TheReplyNamesLeadersAndBadRecords) {
+  broker_.add_node(2, "broker-2.test", 9093);
+  broker_.add_topic("orders", 2, 2);
+  client_->send(1, 10, request());
+  for (settle(); !broker_.produces.empty(); settle())
+    for (auto& [asked, done] : std::exchange(broker_.produces, {})) {
+      const bool has_moved = asked.parts.at(0).topic.name == "orders";
+      ProducePartResult result{Error{has_moved ? Errc::not_leader : Errc::invalid_record, "refused"}};
+      if (!has_moved) result.keyless.push_back(3);
+      done(std::vector{result});
+    }
+  const auto response = client_->take<kafka::ProduceResponse>(1, 10);
+  EXPECT_EQ(response.responses.at(0).partition_responses.at(0).current_leader.leader_id, NodeId(2));
+  EXPECT_EQ(response.node_endpoints.size(), 1U);
+  EXPECT_EQ(response.responses.at(1).partition_responses.at(0).record_errors.at(0).batch_index, 3);
+}
+
 TEST_F(LargeProduceTest, WithoutAnAnswerTheConnectionEnds) {
   client_->send(1, 9, request(0));
   store_all();
