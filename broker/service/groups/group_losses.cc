@@ -15,23 +15,53 @@ constexpr Millis kLossCheckLimit{1'000};
 }  // namespace
 
 void GroupLosses::check(const std::string& group, bool by_member, std::vector<Advance> advances) {
-  if (advances.empty() || checks_ == kMostLossChecks) return;
+  Advances asked;
+  for (Advance& advance : advances) {
+    if (!by_member) advance.to = advance.to.plus(-1);  // a tool accepts a loss by a reset to the start
+    if (checks_ >= kMostLossChecks)
+      postpone(group, advance);
+    else
+      asked.emplace_back(group, advance);
+  }
+  ask(std::move(asked));
+}
+
+void GroupLosses::ask(Advances advances) {
+  if (advances.empty()) return;
   ++checks_;
   std::vector<WantedLog> logs;
   logs.reserve(advances.size());
-  for (const Advance& advance : advances) logs.push_back(advance.log);
+  for (const auto& [group, advance] : advances) logs.push_back(advance.log);
   ask_log_figures(context_, std::move(logs), {.limit = kLossCheckLimit, .also_unserved = true},
-                  [this, weak = weak_from_this(), group, by_member,
-                   advances = std::move(advances)](const std::vector<LogFigures>& told) {
+                  [this, weak = weak_from_this(), advances = std::move(advances)](const std::vector<LogFigures>& told) {
                     if (weak.expired()) return;
                     --checks_;
                     for (std::size_t nth = 0; nth < told.size(); ++nth) {
-                      // A consumer below the start still has records in its buffer. A tool accepts a loss by a reset to the start.
-                      const Offset start = told[nth].start;
-                      if (!told[nth].error && advances[nth].to >= (by_member ? start : start.next()))
-                        count(group, advances[nth], start.plus(-told[nth].aborted_before_start));
+                      const auto& [group, advance] = advances[nth];
+                      // A consumer below the start still has records in its buffer.
+                      if (told[nth].error)
+                        postpone(group, advance);
+                      else if (advance.to >= told[nth].start)
+                        count(group, advance, told[nth].start.plus(-told[nth].aborted_before_start));
                     }
                   });
+}
+
+void GroupLosses::postpone(const std::string& group, const Advance& advance) {
+  if (context_.view.find(advance.log.id.topic) == nullptr) return;
+  Advance& all = postponed_.try_emplace(Position(group, advance.log.id), advance).first->second;
+  all.from = std::min(all.from, advance.from);
+  all.to = std::max(all.to, advance.to);
+  if (!retry_.is_set()) retry_.set(kLossCheckLimit);
+}
+
+/// It needs no room among the checks, because the previous call has timed out by now.
+void GroupLosses::ask_postponed() {
+  Advances asked;
+  asked.reserve(postponed_.size());
+  for (const auto& [position, advance] : postponed_) asked.emplace_back(position.first, advance);
+  postponed_.clear();
+  ask(std::move(asked));
 }
 
 void GroupLosses::count(const std::string& group, const Advance& advance, Offset start) {
@@ -57,6 +87,7 @@ void GroupLosses::count(const std::string& group, const Advance& advance, Offset
 
 void GroupLosses::forget(const std::string& group) {
   groups_.erase(group);
+  std::erase_if(postponed_, [&](const auto& one) { return one.first.first == group; });
   std::erase_if(counted_below_, [&](const auto& one) { return one.first.first == group; });
 }
 

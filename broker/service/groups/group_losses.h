@@ -1,7 +1,8 @@
 // Notices when a commit leaps over deleted records. A consumer that retention overtakes goes on at once, so its position shows
 // the loss only for a moment.
 //
-// It is in memory only, and no commit waits for it. Owner: GroupCoordinator. Thread safety: the shard's thread.
+// It is in memory only, and no commit waits for it. A check without room or without an answer is made later.
+// Owner: GroupCoordinator. Thread safety: the shard's thread.
 #pragma once
 
 #include <map>
@@ -13,6 +14,7 @@
 
 #include "broker/core/groups/group_facts.h"
 #include "broker/service/records/log_figures.h"
+#include "protocol/base/deadline.h"
 #include "protocol/base/line_budget.h"
 
 namespace sluice::broker {
@@ -37,12 +39,20 @@ class GroupLosses : public std::enable_shared_from_this<GroupLosses> {
     PassedLoss recent;
     SteadyTime recent_until{0};
   };
+  using Position = std::pair<std::string, PartitionId>;
+  using Advances = std::vector<std::pair<std::string, Advance>>;  ///< with their groups
+
+  void ask(Advances advances);
+  void postpone(const std::string& group, const Advance& advance);
+  void ask_postponed();
   void count(const std::string& group, const Advance& advance, Offset start);
 
   ServiceContext& context_;
   std::map<std::string, OfGroup, std::less<>> groups_;
-  std::map<std::pair<std::string, PartitionId>, Offset> counted_below_;  ///< a repeated commit must not count again
-  std::size_t checks_ = 0;                                               ///< under way
+  std::map<Position, Advance> postponed_;  ///< one for each stored position at most, and these have a limit
+  Deadline retry_{context_.clock, [this] { ask_postponed(); }};
+  std::map<Position, Offset> counted_below_;  ///< a repeated commit must not count again
+  std::size_t checks_ = 0;                    ///< under way
   LineBudget lines_{5, std::chrono::minutes(1)};
 };
 

@@ -49,6 +49,7 @@ class LogFiguresTest : public ::testing::Test, private Peers {
   ServiceContext& context = machine.context();
   std::size_t questions = 0;
   NodeId silent = {};
+  Offset start{0};
 
  private:
   void ask(NodeId node, RaftGroupId, SharedBytes bytes, UniqueFunction<void(Result<SharedBytes>)> done) override {
@@ -60,7 +61,7 @@ class LogFiguresTest : public ::testing::Test, private Peers {
     ASSERT_TRUE(asked);
     std::vector<LogFigures> told;
     for (const WantedLog& log : asked->logs)
-      told.push_back({std::nullopt, Offset(0), Offset(log.id.index.value), Offset(0), Offset(0)});
+      told.push_back({std::nullopt, start, Offset(log.id.index.value), Offset(0), Offset(0)});
     pb::Answer answer;
     answer.set_body(encode_logs_answer(told));
     done(SharedBytes::copy_of(as_bytes(answer.SerializeAsString())));
@@ -90,6 +91,26 @@ TEST_F(LogFiguresTest, AMissingOrSilentLeaderCostsOnlyItsOwnPartitions) {
   lead(2, 0);
   silent = NodeId(3);
   EXPECT_EQ(ends(lacked(3)), "not_leader timed_out 2 ");
+}
+
+TEST_F(LogFiguresTest, ACheckForMissedRecordsWaitsForRoomAndForAnAnswer) {
+  machine.set_topic("t", 1);
+  form(6);
+  start = Offset(10);
+  silent = NodeId(3);
+  const auto losses = std::make_shared<GroupLosses>(context);
+  const std::vector<WantedLog> logs = lacked(400);
+  for (std::size_t nth = 100; nth < logs.size(); ++nth) losses->check("g", true, {{logs[nth], Offset(0), Offset(10)}});
+  losses->check("reset", false, {{logs.back(), Offset(0), Offset(10)}});
+  machine.run(Millis(5'000));
+  EXPECT_EQ(losses->total("g"), 1'500U);
+  silent = NodeId();
+  machine.run(Millis(5'000));
+  EXPECT_EQ(losses->total("g"), 3'000U);
+  EXPECT_EQ(losses->total("reset"), 0U);
+  questions = 0;
+  machine.run(Millis(5'000));
+  EXPECT_EQ(questions, 0U);
 }
 
 TEST_F(LogFiguresTest, AHandOverIsBridged) {
