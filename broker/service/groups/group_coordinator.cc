@@ -86,6 +86,8 @@ GroupCoordinator::GroupCoordinator(GroupsOfShard& shard, Replica& replica, const
   shard_.records.push_back(records_.get());
   shares_ = std::make_unique<ShareGroups>(shard_, host(), *records_,
                                           [this](std::string_view name) { return has_name(name); });
+  load();
+  load_self_assigned();
 }
 
 GroupCoordinator::~GroupCoordinator() {

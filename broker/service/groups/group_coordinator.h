@@ -1,7 +1,7 @@
 // The coordinator of the groups in one partition of `__consumer_offsets`, on the node that leads the partition.
 //
 // The partition's latest records hold the groups and their positions (group_rows.h, consumer_group_rows.h). A group with
-// members also has an object, which is built from its records at the first request or by load(). A group is of the classic
+// members also has an object, which is built from its records when the coordinator begins. A group is of the classic
 // protocol or of the new one, as its members are. It changes when a member of the new protocol joins, and when the last
 // one has left. The coordinator answers when the records that an answer depends on are applied.
 //
@@ -54,8 +54,6 @@ class GroupCoordinator final : private GroupHost {
   GroupCoordinator(GroupsOfShard& shard, Replica& replica, const Partition& partition);
   ~GroupCoordinator();
 
-  /// Builds the groups that have members, because their clocks have to run.
-  void load();
   /// Answers everybody who waits. This node does not coordinate these groups any more.
   void stop(const Error& why);
   RaftGroupId raft_group() const { return raft_group_; }
@@ -147,6 +145,9 @@ class GroupCoordinator final : private GroupHost {
   void note(std::string_view group, MemberEvent event) override;
   GroupHost& host() { return *this; }
 
+  /// Builds the groups that have members, because their clocks have to run.
+  void load();
+  void load_self_assigned();
   /// nullptr: it does not exist, or has only positions.
   Group* find(std::string_view group);
   std::unique_ptr<ConsumerGroup> load_consumer_group(std::string_view group);

@@ -17,7 +17,7 @@ namespace {
 constexpr std::size_t kExpiredAtOnce = 1'000;
 /// An empty group without positions stays for this time after its last member left.
 constexpr std::int64_t kEmptyKeptMs = 600'000;
-constexpr Nanos kSelfAssignedFor = std::chrono::minutes(1);
+constexpr Millis kSelfAssignedFor = std::chrono::minutes(1);
 constexpr std::size_t kMostSelfAssigned = 1'000;
 
 }  // namespace
@@ -178,6 +178,28 @@ void GroupCoordinator::note_self_assigned(const CommitRequest& request, const Co
     series.until = now() + kSelfAssignedFor;
   series.connection = connection;
   series.last = now();
+}
+
+/// The records don't tell a tool from a consumer, so each recent commit without a member counts for the rest of its minute.
+void GroupCoordinator::load_self_assigned() {
+  const std::int64_t now_ms = wall_ms();
+  std::map<std::string, std::int64_t> latest;  // by group
+  records_->for_each(all_offsets_prefix(), "", [&](std::string_view key, const LatestRecord& record) {
+    const auto of = parse_offset_key(key);
+    const auto offset = decode_offset(record.value, record.headers);
+    if (!of || !offset || Millis(offset->committed_ms) <= Millis(now_ms) - kSelfAssignedFor) return true;
+    std::int64_t& time_ms = latest[std::string(of->group)];
+    time_ms = std::max(time_ms, std::min(offset->committed_ms, now_ms));
+    return true;
+  });
+  for (const auto& [name, time_ms] : latest) {
+    if (self_assigned_.size() == kMostSelfAssigned) return;
+    const Group* const group = find(name);
+    if (group != nullptr && (group->member_count() > 0 || time_ms <= group->empty_ms())) continue;
+    SelfAssigned& series = self_assigned_[name];
+    series.last = now() - Millis(now_ms - time_ms);
+    series.until = series.last + kSelfAssignedFor;
+  }
 }
 
 /// A memory topic promises no delivery, and skips offsets at each start.

@@ -241,6 +241,7 @@ void GroupCoordinator::remove(const std::string& group, UniqueFunction<void(Resu
   if (records_->find(mute_key(group))) rows.push_back({mute_key(group), std::nullopt});
   for (const CoordinatorRow& row : rows) skips_.erase(row.key);
   expelled_.erase(group);
+  self_assigned_.erase(group);
   history_.forget(group);
   losses_->forget(group);
   if (there != nullptr) forget(groups_.find(group));

@@ -144,8 +144,7 @@ void GroupService::load(RaftGroupId group) {
   for (std::int32_t index = 0; index < kCoordinatorPartitions; ++index) {
     if (replica->partitions().find(partition_of(PartitionIndex(index))) == replica->partitions().end()) continue;
     context_.defer([this, alive = std::weak_ptr(alive_), index] {
-      if (alive.expired()) return;
-      if (const auto found = coordinator(PartitionIndex(index))) (*found)->load();
+      if (!alive.expired()) (void)coordinator(PartitionIndex(index));
     });
   }
   context_.defer([this, alive = std::weak_ptr(alive_)] {

@@ -83,7 +83,6 @@ class CoordinatorMachine {
     shard_ = std::make_unique<GroupsOfShard>(GroupsOfShard{*context_, options_, *time_});
     coordinator_ =
         std::make_unique<GroupCoordinator>(*shard_, machine_.replica(), *machine_.replica().find(partition()));
-    coordinator_->load();
   }
   void end() {
     coordinator_.reset();

@@ -328,6 +328,23 @@ TEST_F(GroupCoordinatorTest, APositionInAnUnknownTopicCannotBeDeleted) {
   EXPECT_EQ(text(reply.errors.at(0)), "unknown_topic");
 }
 
+TEST_F(GroupCoordinatorTest, ANewCoordinatorKnowsAllConsumersAtOnce) {
+  make();
+  sync("joined", join("joined"));
+  for (const std::int64_t offset : {1, 2}) commit(commit_of("own", 0, offset));
+  machine->crash();
+  EXPECT_EQ(machine->groups().standings("joined").at(0).members.size(), 1U);
+  const auto is_present = [&] { return machine->groups().standings("own").at(0).facts.self_assigned; };
+  EXPECT_TRUE(is_present());
+  machine->run(Millis(40'000));
+  commit(commit_of("own", 0, 3));
+  machine->run(Millis(40'000));
+  EXPECT_TRUE(is_present()) << "one commit continues the series";
+  machine->run(Millis(40'000));
+  machine->crash();
+  EXPECT_FALSE(is_present());
+}
+
 TEST_F(GroupCoordinatorTest, OutlivesItsReplica) {
   make();
   Shard& shard = *machine->context().shard;
