@@ -81,6 +81,17 @@ class OneNode(Outputs, CliTest):
         end()
         self.await_everywhere(self.node, [("group_without_members", "notice", "billing"), denied], api)
 
+    def test_a_group_whose_right_stays_revoked_gets_a_warning(self):
+        for name, right in ("a", "--group"), ("b", "--consume"):
+            self.topic(name, "--partitions", "1")
+            self.send_lines(name, "first")
+            self.start("consume", name, "--group", name, "--follow", **self.user("u" + name, "--consume", name, "--group", name))
+            wait_until(lambda: self.run_cli("group", "wait", name).status == 0, "the group has committed")
+            self.at(self.node, "auth", "revoke", "u" + name, right, name)
+            self.send_lines(name, *"x" * 100)
+            wait_until(lambda: any(f"group '{name}'" in one["text"] and one["severity"] == "warning" for one in self.told(self.node)),
+                       f"a warning without {right}")
+
     def test_an_instance_refuses_a_setting(self):
         client, instance = self.enterContext(NativeClient(self.node.native_port)), {"service": "billing", "state": "UP"}
         client.ask("REGISTER", instance=instance | {"meta": [{"key": "sluice-refused", "value": "2-1"}]}, token=1)

@@ -63,7 +63,8 @@ std::optional<Problem> problem_of_group(const GroupFigures& group, std::int64_t 
   if (cause->code == "no_members") {
     if (group.facts.turnover.failures > 0) return explained("group_without_members", warning, behind);
     const auto is_recent = [&](const PositionFigures& one) { return one.committed_ms > now_ms - kGivenUpAfterMs; };
-    if (std::ranges::none_of(group.positions, is_recent)) return std::nullopt;
+    // The members of a quiet topic commit nothing.
+    if (group.facts.turnover.leaves == 0 && std::ranges::none_of(group.positions, is_recent)) return std::nullopt;
     return problem("group_without_members", group.lag() < kLeastLagOfAWarning ? notice : warning,
                    "has no members, and " + behind,
                    "start its members again. `sluice group mute` is for a group that runs only now and then, and "
@@ -80,7 +81,6 @@ std::optional<Problem> problem_of_group(const GroupFigures& group, std::int64_t 
 }
 
 std::optional<Problem> loss_of_group(const GroupFigures& group, const Figures& figures) {
-  if (group.facts.muted) return std::nullopt;
   std::uint64_t missed = 0;
   const PositionFigures* first = nullptr;
   for (const PositionFigures& one : group.positions) {

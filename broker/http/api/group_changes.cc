@@ -164,8 +164,9 @@ void post_group_mute(const ApiCallPtr& call) {
   plan->is_logged = true;
   plan->command = fmt::format("sluice group {} {}", muted ? "mute" : "unmute", shell_word(id));
   plan->depends_on(plan->command);
-  plan->effects = {fmt::format("The overview, `sluice status` and the metrics {} the problems of group {}.",
-                               muted ? "leave out" : "report", id)};
+  plan->effects = {fmt::format(
+      "The overview, `sluice status` and the metrics {} the problems of group {}. They always report missed records.",
+      muted ? "leave out" : "report", id)};
   with_group(call, id, [call, plan, muted](const GroupFigures& group) {
     change_as_planned(call, plan, {.group = group.id, .muted = muted});
   });

@@ -29,11 +29,11 @@ Command group_mute_verb(Session& session, bool mutes) {
   auto names = std::make_shared<std::vector<std::string>>();
   Command verb;
   verb.name = mutes ? "mute" : "unmute";
-  verb.summary =
-      mutes ? "report no problems of groups that run only now and then" : "report the problems of muted groups again";
+  verb.summary = mutes ? "report only the losses of groups that run only now and then"
+                       : "report the problems of muted groups again";
   verb.details = {
-      "`sluice status`, the console's overview and the metric sluice_problem leave out a muted group. The lists still "
-      "show its lag. It stays muted until somebody unmutes or deletes it."};
+      "`sluice status`, the console's overview and the metric sluice_problem name a muted group only if it misses "
+      "records. The lists still show its lag. It stays muted until somebody unmutes or deletes it."};
   verb.arguments = {group_argument("their names", names.get())};
   verb.examples = {{fmt::format("sluice group {} nightly-report", verb.name),
                     mutes ? "its lag is normal by day" : "its lag counts again"}};

@@ -121,7 +121,7 @@ std::vector<GroupNote> notes_of(const GroupDescription& told, std::int64_t least
     beyond += partition.position > partition.end_offset ? 1 : 0;
   }
   std::vector<GroupNote> notes;
-  if (told.muted) notes.push_back({"muted", "its problems are not reported; `sluice group unmute` ends that"});
+  if (told.muted) notes.push_back({"muted", "only its losses are reported; `sluice group unmute` ends that"});
   if (deleted != 0)
     notes.push_back(
         {"missed", count_of(deleted, "record") + ", deleted before the group came to them (an upper bound)"});

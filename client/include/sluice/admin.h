@@ -170,7 +170,7 @@ struct GroupDescription {
   std::string state = {};
   std::vector<GroupMember> members = {};
   std::vector<GroupPartition> partitions = {};   ///< by topic and number
-  bool muted = false;                            ///< the broker reports no problems of this group
+  bool muted = false;                            ///< the broker reports only losses of this group
   std::vector<std::string> missing_topics = {};  ///< members name them, but they don't exist
   std::vector<GroupEvent> history = {};          ///< the newest first; it begins anew with each coordinator
   /// These count the last 15 minutes. A restart is a join that follows the end of another member.
@@ -296,7 +296,7 @@ class Admin {
                                    Timeout timeout = {}) const;
   /// Removes the member with this id or instance. If it still runs, it joins again. Errors: unknown_group, not_found.
   Pending<void> remove_group_member(std::string name, std::string member, Timeout timeout = {}) const;
-  /// Mutes a consumer group, or ends that. The broker reports no problems of a muted group. Errors: unknown_group.
+  /// Mutes a consumer group, or ends that. The broker reports only losses of a muted group. Errors: unknown_group.
   Pending<void> set_group_muted(std::string name, bool muted, Timeout timeout = {}) const;
   /// Deletes a consumer group with its positions. Errors: unknown_group, group_not_empty.
   Pending<void> delete_group(std::string name, Timeout timeout = {}) const;

@@ -113,6 +113,28 @@ TEST(Problems, AGroupIsOneOnlyIfItIsStuckOrWasLeftWithinTheHour) {
   EXPECT_EQ(problem_codes(figures), "");
 }
 
+TEST(Problems, AGroupOfAQuietTopicWasInUseUntilItsMembersLeft) {
+  Figures figures = figures_with(billing());
+  GroupFigures& group = figures.groups[0];
+  group.positions[0].committed_ms -= 99 * kOneMinuteMs;
+  group.members.clear();
+  group.facts.turnover.leaves = 1;
+  EXPECT_EQ(problem_codes(figures), "group_without_members! ");
+}
+
+TEST(Problems, AMutedGroupReportsOnlyItsLosses) {
+  Figures figures = figures_with(billing());
+  GroupFigures& group = figures.groups[0];
+  group.members.clear();
+  group.facts.muted = true;
+  EXPECT_EQ(problem_codes(figures), "");
+  group.positions[0].start = 120'000;
+  EXPECT_EQ(problem_codes(figures), "group_missed_records! ");
+  group.positions[0].position = 120'000;
+  group.facts.loss = {1'796, "payments"};
+  EXPECT_EQ(problem_codes(figures), "group_missed_records! ");
+}
+
 TEST(Problems, ADiskFillsOnlyAfterTenMinutesOfGrowth) {
   Figures figures = figures_with(billing());
   figures.nodes.emplace_back().set_disk_total_bytes(1ULL << 40);

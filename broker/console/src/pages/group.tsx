@@ -89,7 +89,7 @@ function Details({ group }: { group: Group }) {
       {group.missing_topics.length > 0 && cause?.code !== "missing_topic" && (
         <Notice kind="note" label="missing topic">Members wait for topics that do not exist: {visible(group.missing_topics.join(", "))}.</Notice>
       )}
-      {group.muted && <Notice kind="note" label="Muted">The overview, <code>sluice status</code> and the metrics leave out the problems of this group.</Notice>}
+      {group.muted && <Notice kind="note" label="Muted">The overview, <code>sluice status</code> and the metrics report only the losses of this group.</Notice>}
       {group.hidden_partitions > 0 && (
         <Notice kind="warning" label="Hidden">The lag leaves out {count(group.hidden_partitions, "partition")}. You lack the right to describe their topics.</Notice>
       )}
