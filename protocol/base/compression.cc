@@ -82,15 +82,15 @@ base::Result<void> gunzip(ByteSpan compressed, BoundedOutput& out) {
   if (!context) context.reset(libdeflate_alloc_decompressor());
   if (!context) return fail(Errc::internal, "gzip: out of memory");
   // The last four bytes claim the last member's size.
-  out.start(compressed.size(),
-            compressed.size() < 4 ? 0 : load_le<std::uint32_t>(compressed.data() + compressed.size() - 4));
+  const std::size_t claim = compressed.size() < 4 ? 0 : load_le<std::uint32_t>(compressed.last(4).data());
+  out.start(compressed.size(), claim);
   while (!compressed.empty()) {
     std::size_t read = 0;
     std::size_t written = 0;
     const libdeflate_result result = libdeflate_gzip_decompress_ex(context.get(), compressed.data(), compressed.size(),
                                                                    out.end(), out.room(), &read, &written);
     if (result == LIBDEFLATE_INSUFFICIENT_SPACE) {
-      if (!out.grow()) return beyond("gzip", out.max_bytes());
+      if (claim > out.max_bytes() || !out.grow()) return beyond("gzip", out.max_bytes());
       continue;
     }
     if (result != LIBDEFLATE_SUCCESS) return corrupt_data("gzip", "a member does not decode");
