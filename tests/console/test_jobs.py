@@ -105,7 +105,7 @@ class ByMouse(PageTest):
         self.page.choose("Actions", "Mute the group")
         self.page.sees("sluice group mute billing")
         self.page.click("Mute")
-        self.page.sees("Done", "the problems of this group")
+        self.page.sees("Done", "only the losses of this group")
 
     def test_7_process_a_dead_letter_again(self):
         self.send_records("orders.dead", {"value": "once more", "headers": [{"name": "kafka_dlt-original-topic", "value": "payments"},
