@@ -16,13 +16,16 @@ Result<UserPlaces::Place> UserPlaces::take(const PlaceClaim& claim, std::size_t 
     return fail(Errc::busy,
                 fmt::format("user '{}' has reached its limit of connections to this node, which is {}: close "
                             "some, or raise it with `sluice auth limit`",
-                            claim.user, *claim.limit));
+                            claim.user, *claim.limit),
+                {base::Cause::user_limit});
   if (held >= few && used > max - reserve)
-    return fail(Errc::busy, fmt::format("{} {} of this node's {} connections, and the last ones are kept for "
-                                        "other users: close some",
-                                        claim.user.empty() ? "clients without a login have"
-                                                           : fmt::format("user '{}' has", claim.user),
-                                        held, max));
+    return fail(
+        Errc::busy,
+        fmt::format("{} {} of this node's {} connections, and the last ones are kept for "
+                    "other users: close some",
+                    claim.user.empty() ? "clients without a login have" : fmt::format("user '{}' has", claim.user),
+                    held, max),
+        {base::Cause::user_limit});
   const auto entry = held_.insert_or_assign(found, claim.user, held + 1);
   lock.unlock();
   return Place(this, [self = shared_from_this(), entry](const void*) {

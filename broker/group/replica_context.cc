@@ -72,7 +72,8 @@ Error GroupShared::damage_error(const PartitionId& partition) const {
   const SteadyTime since = std::max<SteadyTime>(damaged_at, log.led_since());
   const bool moves = log.replicated() && context.clock.steady() - since < kHandedOverWithin;
   return {moves ? Errc::not_leader : Errc::io_error,
-          "partition " + partition.text() + " stopped serving after a disk error; see the broker's log"};
+          "partition " + partition.text() + " stopped serving after a disk error; see the broker's log",
+          moves ? nullptr : base::shared({base::Cause::damaged_partition})};
 }
 
 }  // namespace sluice::broker

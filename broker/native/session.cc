@@ -9,6 +9,7 @@
 #include "broker/native/handlers.h"
 #include "broker/native/long_questions.h"
 #include "protocol/base/log.h"
+#include "protocol/native/error_details.h"
 #include "protocol/native/layout.pb.h"
 #include "protocol/native/session.pb.h"
 
@@ -264,11 +265,13 @@ void NativeSession::question_over(FrameKind kind, std::size_t bytes) {
 
 bool NativeSession::ends_work(const SharedBytes& frame) const { return kind_of(frame) == FrameKind::reply; }
 
-void NativeSession::give_up(std::uint32_t id, ErrorCode code, const std::string& message) {
+void NativeSession::give_up(std::uint32_t id, ErrorCode code, const std::string& message,
+                            const base::ErrorDetail* detail) {
   ++context_->stats.connections_failed;
   log_failure(LogLevel::warn, message);
   native::pb::Error told;
   native::fill_error(told, code, message);
+  if (detail != nullptr) native::fill_detail(told, *detail);
   send(FrameKind::error, welcomed_ ? 0 : id, told);
   close_when_written();
 }

@@ -73,7 +73,8 @@ class NativeSession final : public Connection, public NativeSink {
   void note(const Error& error, std::string_view topic) override;
   using Connection::output_changed;
   /// The connection can't go on. Tells the client why, and ends the connection.
-  void give_up(std::uint32_t id, native::ErrorCode code, const std::string& message);
+  void give_up(std::uint32_t id, native::ErrorCode code, const std::string& message,
+               const base::ErrorDetail* detail = nullptr);
   void question_began(native::FrameKind kind, std::size_t bytes);
   /// A question of `bytes` is over. Its answer, if any, was added before.
   void question_over(native::FrameKind kind, std::size_t bytes) override;

@@ -68,7 +68,7 @@ bool NativeSession::log_in(std::uint32_t id, const native::pb::Hello& hello) {
                                     : "the certificate is no login; `sluice auth issuer test < CERTIFICATE` says why"));
   if (needs_place(access().view(), caller.login))
     if (const auto placed = take_place(place_claim_of(access().view(), caller.login)); !placed) {
-      give_up(id, native::ErrorCode::busy, placed.error().message);
+      give_up(id, native::ErrorCode::busy, placed.error().message, placed.error().detail.get());
       return false;
     }
   software_ = hello.client_software();

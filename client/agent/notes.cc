@@ -11,7 +11,7 @@ int complain_of_service(const Notes& notes, std::string_view attempt, const Erro
     case ErrorCode::too_large: return notes.complain(problem, "correct it; --help explains the words and flags");
     case ErrorCode::not_found: return notes.complain(problem, "`sluice service list` shows what there is");
     case ErrorCode::limit_reached: return notes.complain(problem, "`sluice service remove` makes room");
-    default: return notes.complain(attempt, Error{error.code, visible(error.message), error.retriable, 0});
+    default: return notes.complain(attempt, error.with_message(visible(error.message)));
   }
 }
 

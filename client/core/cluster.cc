@@ -120,8 +120,8 @@ void Cluster::connect(NodeId node, SteadyTime deadline, Connected done) {
   waiter.done = std::move(done);
   waiter.timer = runtime_.clock().call_at(deadline, [this, id] {
     auto late = waiters_.extract(id);
-    late.mapped().done(make_error(ErrorCode::not_connected,
-                                  "no node was reached in time; the last attempt: " + last_error_.message, true));
+    late.mapped().done(
+        caused_by(last_error_, ErrorCode::not_connected, true, "no node was reached in time; the last attempt: "));
   });
 }
 
@@ -217,7 +217,7 @@ void Cluster::lost(Connection& connection, Error why) {
     tell_observers();
   }
   if (refused && greeted(connection, &why)) return;
-  if (why.code != ErrorCode::unsupported_version) why = make_error(ErrorCode::not_connected, why.message, true);
+  if (why.code != ErrorCode::unsupported_version) why = caused_by(why, ErrorCode::not_connected, true);
   if (greeted(connection, &why)) return;
   ++statistics_.disconnects;
   lost_one_ = true;

@@ -184,7 +184,7 @@ class Cluster final : public Connection::Owner {
   void reached(Link& link, std::unique_ptr<broker::Stream> stream);
   void greet(Link& link, std::unique_ptr<broker::Stream> stream);
   void address_failed(Link& link, Error why);
-  void attempt_refused(Link& link, const std::string& why);
+  void attempt_refused(Link& link, const Error& why);
   void attempt_failed(Link& link, Error why);
   bool greeted(Connection& connection, const Error* failed);
   void complain(LogLevel level, const std::string& line);

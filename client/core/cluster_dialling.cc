@@ -20,7 +20,9 @@ constexpr int kSteps = 10;
 constexpr Nanos kComplainEvery = std::chrono::minutes(1);
 constexpr std::size_t kMostComplaints = 16;
 
-Error not_connected(std::string why) { return make_error(ErrorCode::not_connected, std::move(why), true); }
+Error not_connected(std::string why, ErrorCause cause = ErrorCause::none) {
+  return make_error(ErrorCode::not_connected, std::move(why), true).with_detail({cause});
+}
 
 }  // namespace
 
@@ -75,14 +77,16 @@ void Cluster::dial(Link& link) {
   if (link.is_socket()) return dial_addresses(link, {link.entry->path()});
   link.attempt->next_step = runtime_.clock().call_after(step(), [this, &link] {
     link.attempt->next_step = 0;
-    last_error_ = not_connected(fmt::format("the look-up of the name '{}' has got no answer yet", link.host));
+    last_error_ = not_connected(fmt::format("the look-up of the name '{}' has got no answer yet", link.host),
+                                ErrorCause::name_lookup);
   });
   runtime_.resolve(
       link.host, [this, weak = std::weak_ptr(link.attempt), &link](base::Result<std::vector<std::string>> addresses) {
         if (weak.expired()) return;
         if (!addresses)
-          return attempt_failed(
-              link, not_connected(fmt::format("{}:{}: {}", link.host, link.port, addresses.error().message)));
+          return attempt_failed(link,
+                                not_connected(fmt::format("{}:{}: {}", link.host, link.port, addresses.error().message),
+                                              ErrorCause::name_lookup));
         if (link.attempt->next_step == 0) last_error_ = says_nothing(link);  // the look-up is not to blame any more
         dial_addresses(link, std::move(*addresses));
       });
@@ -160,7 +164,8 @@ void Cluster::dial_next_address(Link& link) {
                   &link](base::Result<std::unique_ptr<broker::Stream>> stream) {
     if (weak.expired()) return;
     if (stream) return reached(link, std::move(*stream));
-    if (link.is_socket() && stream.error().code == Errc::config) return attempt_refused(link, stream.error().message);
+    if (link.is_socket() && stream.error().code == Errc::config)
+      return attempt_refused(link, to_public(stream.error()));
     address_failed(link, not_connected(stream.error().message));
   };
   auto give_up = link.is_socket() ? runtime_.dial_socket(address, std::move(done))
@@ -175,7 +180,8 @@ Error Cluster::says_nothing(const Link& link) {
     return not_connected(
         fmt::format("{} accepts connections and has not finished the TLS handshake: its machine may be overloaded, or "
                     "it waits for a majority of its cluster",
-                    link.name()));
+                    link.name()),
+        ErrorCause::slow_handshake);
   return not_connected(
       fmt::format("{} accepts connections and does not answer: is it the native address of a broker? "
                   "A node of a cluster answers only when a majority has started",
@@ -192,7 +198,7 @@ void Cluster::reached(Link& link, std::unique_ptr<broker::Stream> stream) {
     --link.attempt->handshakes;
     if (secure) return greet(link, std::move(*secure));
     const base::Error& why = secure.error();
-    if (why.code == Errc::config || why.code == Errc::unsupported) return attempt_refused(link, why.message);
+    if (why.code == Errc::config || why.code == Errc::unsupported) return attempt_refused(link, to_public(why));
     address_failed(link, not_connected(why.message));
   };
   link.attempt->connecting.push_back(
@@ -203,9 +209,10 @@ void Cluster::greet(Link& link, std::unique_ptr<broker::Stream> stream) {
   const native::ConnectionLine& line = link.entry->line();
   const bool may_be_plain = stream->local() && line.tls == native::ConnectionLine::Tls::off;
   if (!line.secret.empty() && !stream->encrypted() && !may_be_plain)
-    return attempt_refused(link,
-                           "the client sends no secret to another machine in plaintext; the connection line needs "
-                           "?ca=sha256:HASH, ?ca=file:PATH or ?tls=on");
+    return attempt_refused(
+        link, make_error(ErrorCode::unauthenticated,
+                         "the client sends no secret to another machine in plaintext; the connection line needs "
+                         "?ca=sha256:HASH, ?ca=file:PATH or ?tls=on"));
   try {
     auto connection = std::make_shared<Connection>(runtime_, *this, std::move(stream), statistics_);
     link.attempt->greeting.push_back(connection);
@@ -217,7 +224,7 @@ void Cluster::greet(Link& link, std::unique_ptr<broker::Stream> stream) {
 }
 
 void Cluster::address_failed(Link& link, Error why) {
-  if (why.code == ErrorCode::unauthenticated) return attempt_refused(link, why.message);
+  if (why.code == ErrorCode::unauthenticated) return attempt_refused(link, why);
   // A name is told beside the address that was tried.
   const std::string asked = link.name();
   if (why.message.find(asked) == std::string::npos) why.message = asked + ": " + why.message;
@@ -227,10 +234,10 @@ void Cluster::address_failed(Link& link, Error why) {
   dial_next_address(link);
 }
 
-void Cluster::attempt_refused(Link& link, const std::string& why) {
+void Cluster::attempt_refused(Link& link, const Error& why) {
   const std::string name = link.name();
   const Error error =
-      make_error(ErrorCode::unauthenticated, why.find(name) == std::string::npos ? name + ": " + why : why);
+      caused_by(why, ErrorCode::unauthenticated, false, why.message.find(name) == std::string::npos ? name + ": " : "");
   const bool awaited = statistics_.connects == 0 && !waiters_.empty();
   attempt_failed(link, error);
   if (!awaited) complain(LogLevel::error, error.message + "; the client keeps trying");

@@ -316,8 +316,7 @@ void Connection::close(const Error& why) {
   runtime_.expect(-static_cast<int>(calls.size()));
   for (auto& [id, call] : calls) {
     if (call.timer != 0) runtime_.clock().cancel(call.timer);
-    call.done(welcomed_ && why.code != ErrorCode::closed ? make_error(ErrorCode::connection_lost, why.message, true)
-                                                         : why);
+    call.done(welcomed_ && why.code != ErrorCode::closed ? caused_by(why, ErrorCode::connection_lost, true) : why);
   }
 }
 

@@ -4,9 +4,20 @@
 #include <cstdio>
 #include <cstdlib>
 
+#include "protocol/native/error_details.h"
 #include "protocol/native/session.pb.h"
 
 namespace sluice {
+namespace {
+
+std::shared_ptr<const ErrorDetail> public_detail(const base::ErrorDetail* detail) {
+  if (detail == nullptr) return nullptr;
+  const base::MissingRight& right = detail->missing_right;
+  return std::make_shared<const ErrorDetail>(ErrorDetail{
+      static_cast<ErrorCause>(detail->cause), detail->subject, {right.operation, right.resource, right.grant}});
+}
+
+}  // namespace
 
 void sluice_detail::end_program(const Error* held) {
   const std::string what = held ? "the value of a Result was used, which holds an error: " + held->text()
@@ -33,9 +44,33 @@ std::string_view error_name(ErrorCode code) {
   }
 }
 
+ErrorCause Error::cause() const { return detail ? detail->cause : ErrorCause::none; }
+
+std::string_view Error::subject() const { return detail ? std::string_view(detail->subject) : ""; }
+
+const MissingRight* Error::missing_right() const {
+  return detail && !detail->missing_right.operation.empty() ? &detail->missing_right : nullptr;
+}
+
+Error Error::with_message(std::string other) const { return {code, std::move(other), retriable, service_code, detail}; }
+
+Error Error::with_detail(ErrorDetail other) const {
+  return {code, message, retriable, service_code, std::make_shared<const ErrorDetail>(std::move(other))};
+}
+
+Error Error::with_grant(std::string_view flags) const {
+  if (!detail || detail->missing_right.grant.empty()) return *this;
+  ErrorDetail other = *detail;
+  other.missing_right.grant = flags;
+  // The words after the old flags explain those, so they go too.
+  const std::size_t at = message.rfind(detail->missing_right.grant + '`');
+  return with_message(at == std::string::npos ? message : message.substr(0, at).append(flags) + '`')
+      .with_detail(std::move(other));
+}
+
 std::string_view Error::advice() const {
   // Buckets share their codes with topics and disks, but not the remedies.
-  if (message.starts_with("the bucket ")) return "see the message";
+  if (cause() == ErrorCause::bucket) return "see the message";
   switch (code) {
     case ErrorCode::not_connected:
       return "check that the broker runs, and its native address (port 4150, unless --native-listen says otherwise)";
@@ -99,8 +134,15 @@ Error inherited_error() {
   return make_error(ErrorCode::closed, "this process is a child of the one that connected, and has to connect anew");
 }
 
+Error to_public(const base::Error& error) {
+  const native::ErrorCode code = native::to_native(error.code);
+  return {static_cast<ErrorCode>(code), error.message, native::is_retriable(code), 0,
+          public_detail(error.detail.get())};
+}
+
 Error to_public(const native::pb::Error& told) {
-  return {static_cast<ErrorCode>(told.code()), told.message(), told.retriable(), 0};
+  return {static_cast<ErrorCode>(told.code()), told.message(), told.retriable(), 0,
+          public_detail(native::detail_of(told).get())};
 }
 
 }  // namespace sluice

@@ -9,13 +9,15 @@
 
 namespace sluice {
 
-inline Error to_public(const base::Error& error) {
-  const native::ErrorCode code = native::to_native(error.code);
-  return {static_cast<ErrorCode>(code), error.message, native::is_retriable(code), 0};
-}
+Error to_public(const base::Error& error);
 Error to_public(const native::pb::Error& told);
 inline Error make_error(ErrorCode code, std::string message, bool retriable = false) {
   return Error{code, std::move(message), retriable, 0};
+}
+
+/// Returns `why` under another code, with its details. `before` precedes its message.
+inline Error caused_by(const Error& why, ErrorCode code, bool retriable, const std::string& before = "") {
+  return {code, before + why.message, retriable, 0, why.detail};
 }
 
 /// The error for a node that lacks the bit of the configuration, of discovery or of access in its features.

@@ -13,6 +13,12 @@ using namespace sluice;
 
 namespace {
 
+/// libsluice.so does not export to_public().
+Error error_of_node(const base::Error& error) {
+  const native::ErrorCode code = native::to_native(error.code);
+  return make_error(static_cast<ErrorCode>(code), error.message, native::is_retriable(code));
+}
+
 constexpr std::uint64_t kMiB = 1U << 20;
 constexpr std::array kOwn = {"data_dir",       "journal_dir",     "shards",        "io_engine",
                              "kafka.listen",   "kafka.advertise", "native.listen", "native.advertise",
@@ -68,7 +74,7 @@ Result<void> Broker::start() {
   impl_->refused.reset();
   if (impl_->node->fatal()) impl_->node->crash();
   if (auto started = impl_->node->start(); !started) {
-    impl_->refused = to_public(started.error());
+    impl_->refused = error_of_node(started.error());
     return *impl_->refused;
   }
   impl_->address = fmt::format("127.0.0.1:{}", impl_->node->native_port());
@@ -90,7 +96,7 @@ const std::string& Broker::http_address() const { return impl_->http_address; }
 
 std::optional<Error> Broker::error() const {
   if (impl_->refused) return impl_->refused;
-  if (auto fatal = impl_->node->fatal()) return to_public(*fatal);
+  if (auto fatal = impl_->node->fatal()) return error_of_node(*fatal);
   return std::nullopt;
 }
 

@@ -82,4 +82,16 @@ std::string_view errc_name(Errc code) {
   return "unknown";
 }
 
+std::shared_ptr<const base::ErrorDetail> base::shared(ErrorDetail detail) {
+  return std::make_shared<const ErrorDetail>(std::move(detail));
+}
+
+base::Cause base::Error::cause() const { return detail ? detail->cause : Cause::none; }
+
+std::string_view base::Error::subject() const { return detail ? std::string_view(detail->subject) : ""; }
+
+tl::unexpected<base::Error> fail(Errc code, std::string message, base::ErrorDetail detail) {
+  return fail(base::Error{code, std::move(message), base::shared(std::move(detail))});
+}
+
 }  // namespace sluice

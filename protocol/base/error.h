@@ -2,6 +2,8 @@
 // the listeners, which translate them. An Error's message says what happened, to what, and what to do.
 #pragma once
 
+#include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <tl/expected.hpp>
@@ -103,9 +105,39 @@ std::string_view errc_name(Errc code);
 /// The public headers of libsluice define names like these in `sluice` for its users. So every folder's
 /// namespace imports them from here. Code in `sluice` itself writes base::Error and base::Result.
 namespace base {
+/// Tells errors of one code apart where their remedies differ. The numbers are those of the wire and of sluice/error.h.
+enum class Cause : std::uint32_t {
+  none = 0,
+  damaged_partition = 1,  ///< the partition has stopped serving after a disk error
+  user_limit = 2,         ///< the user has taken its share of connections, partitions or bytes
+  name_lookup = 3,        ///< the host's name has no address, or no name server answers
+  tls_handshake = 4,      ///< the server has no TLS, or the handshake has failed
+  bad_certificate = 5,    ///< the server's certificate has expired, has another name, or is not valid otherwise
+  unknown_ca = 6,         ///< the server's certificate is from no trusted CA
+  other_ca = 7,           ///< the server's certificate is not from the CA with the given hash
+};
+
+struct MissingRight {
+  std::string operation = {}, resource = {};  ///< such as `write` and `topic`; empty = the error is no denial
+  std::string grant = {};                     ///< the flags of `sluice auth allow`; empty = another command is needed
+};
+
+/// Programs decide by these fields, and never by the words of a message.
+struct ErrorDetail {
+  Cause cause = Cause::none;
+  std::string subject = {};  ///< the key, topic or setting that the error is about
+  MissingRight missing_right = {};
+};
+std::shared_ptr<const ErrorDetail> shared(ErrorDetail detail);
+
 struct Error {
   Errc code = Errc::internal;
   std::string message;
+  std::shared_ptr<const ErrorDetail> detail =
+      {};  ///< a pointer, because few errors have one and each Result has the room
+
+  Cause cause() const;
+  std::string_view subject() const;
 };
 
 template <class T>
@@ -132,6 +164,8 @@ using base::Error, base::Result;
 inline tl::unexpected<base::Error> fail(Errc code, std::string message) {
   return tl::unexpected<base::Error>(base::Error{code, std::move(message)});
 }
+/// `return fail(Errc::conflict, "...", {.subject = key});`
+tl::unexpected<base::Error> fail(Errc code, std::string message, base::ErrorDetail detail);
 /// Passes an error on. `doing` says in a few words what was being done, and precedes the message.
 inline tl::unexpected<base::Error> fail(std::string_view doing, base::Error error) {
   error.message = std::string(doing) + ": " + error.message;

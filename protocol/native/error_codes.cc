@@ -7,6 +7,7 @@
 
 #include "protocol/base/check.h"
 #include "protocol/base/utf8.h"
+#include "protocol/native/error_details.h"
 #include "protocol/native/session.pb.h"
 
 namespace sluice::native {
@@ -149,11 +150,14 @@ void fill_error(pb::Error& into, ErrorCode code, std::string_view message) {
   into.set_retriable(is_retriable(code));
 }
 
-void fill_error(pb::Error& into, const Error& error) { fill_error(into, to_native(error.code), error.message); }
+void fill_error(pb::Error& into, const Error& error) {
+  fill_error(into, to_native(error.code), error.message);
+  if (error.detail) fill_detail(into, *error.detail);
+}
 
 Error to_error(const pb::Error& told) {
   const ErrorCode code{told.code()};
-  if (find_error(code)) return {to_errc(code), told.message()};
+  if (find_error(code)) return {to_errc(code), told.message(), detail_of(told)};
   return {Errc::internal, fmt::format("{} (error {}, which is not known here)", told.message(), told.code())};
 }
 

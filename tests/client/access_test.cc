@@ -114,6 +114,24 @@ TEST_F(GuardedBroker, ARefusalIsReportedAtOnce) {
   EXPECT_EQ(failure_of(connect({broker_.directory(), broker_.address()})), ErrorCode::invalid_argument);
 }
 
+TEST_F(GuardedBroker, ErrorsHaveTheirCauseSubjectAndMissingRightAsFields) {
+  const Error denial = user("anna").admin().write_config({{"a --b", "1"}}).get().error();
+  ASSERT_NE(denial.missing_right(), nullptr) << denial.text();
+  EXPECT_EQ(denial.subject(), "a --b");
+  EXPECT_EQ(denial.missing_right()->resource, "config");
+  EXPECT_EQ(denial.missing_right()->grant, "--write-keys 'a --b'");
+  EXPECT_TRUE(denial.with_grant("--monitor").message.ends_with("`sluice auth allow anna --monitor`"));
+
+  const Error twice = owner_.admin().write_config({{"a", "1"}, {"b", "1"}, {"b", "2"}}).get().error();
+  EXPECT_EQ(twice.subject(), "b");
+  EXPECT_EQ(twice.missing_right(), nullptr);
+
+  const std::string login = "sluice://anna:" + secret_of("anna") + "@" + broker_.address();
+  EXPECT_EQ(connect({login + "?tls=on"}).error().cause(), ErrorCause::unknown_ca);
+  EXPECT_EQ(connect({login + "?ca=sha256:" + std::string(64, '0')}).error().cause(), ErrorCause::other_ca);
+  EXPECT_EQ(connect({line("anna", "wrong")}).error().cause(), ErrorCause::none);
+}
+
 TEST_F(GuardedBroker, TheClientOfTheSocketStaysOnIt) {
   topics({"a"});
   const Producer producer = owner_.producer();

@@ -156,6 +156,7 @@ class Partitions(NodesTest):
         runs = [self.start("topic", "create", f"n.{nth}", "--partitions", "3", SLUICE_BROKER=lines[nth % 2]) for nth in range(6)]
         self.assertEqual(sorted(run.wait() for run in runs), [0, 0, 1, 1, 1, 1])
         for one in lines:
-            self.refused("topic", "alter", "n.old", "--partitions", "5", says=["have 9 partitions and may have 10"], SLUICE_BROKER=one)
+            self.refused("topic", "alter", "n.old", "--partitions", "5", says=["have 9 partitions and may have 10", "your user's share"],
+                         SLUICE_BROKER=one)
         self.ok("topic", "alter", "n.old", "--partitions", "4", SLUICE_BROKER=line)
         wait_until(lambda: b"has 10 of its 10 partitions" in self.run_cli("status").out, "the problem")

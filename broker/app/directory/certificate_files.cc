@@ -143,13 +143,15 @@ std::vector<std::string> certificate_names(const Settings& settings) {
 
 Result<LoadedCertificate> read_operator_files(const Settings& settings) {
   if (settings.tls_cert.empty() && !settings.tls_key.empty())
-    return fail(Errc::config, "tls.key needs tls.cert: name the certificate's file, too");
+    return fail(Errc::config, "tls.key needs tls.cert: name the certificate's file, too", {.subject = "tls.key"});
   if (settings.tls_cert.empty() || settings.tls_cert == kNoTls) return LoadedCertificate{};
   if (settings.tls_key.empty()) return fail(Errc::config, "tls.cert needs tls.key: name the private key's file, too");
   auto chain = read_pem_file(settings.tls_cert), key = read_pem_file(settings.tls_key);
   if (!chain || !key)
-    return fail(Errc::config, fmt::format("{}: {}; name a file that the broker's user can read",
-                                          chain ? "tls.key" : "tls.cert", (chain ? key : chain).error().message));
+    return fail(Errc::config,
+                fmt::format("{}: {}; name a file that the broker's user can read", chain ? "tls.key" : "tls.cert",
+                            (chain ? key : chain).error().message),
+                {.subject = chain ? "tls.key" : "tls.cert"});
   auto identity = std::make_shared<const TlsIdentity>(std::move(*chain), std::move(*key));
   const auto facts = inspect_identity(*identity);
   if (!facts)

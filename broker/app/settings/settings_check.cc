@@ -104,8 +104,7 @@ struct Checker {
   void tls() {
     if (is_wrong("tls.cert") || is_wrong("tls.key")) return;
     const auto files = read_operator_files(settings);
-    if (!files)
-      return add(files.error().message.starts_with("tls.key") ? "tls.key" : "tls.cert", files.error().message);
+    if (!files) return add(files.error().subject() == "tls.key" ? "tls.key" : "tls.cert", files.error().message);
     if (files->identity) {
       if (const std::string why = why_untimely(settings, *files, certificate_time()); !why.empty())
         add("tls.cert", "tls.cert: " + why);

@@ -149,9 +149,17 @@ Error Denial::error() const {
     otherwise = fmt::format(". That covers all layers of the settings of {}, and its registration", service);
   if (right.resource == Resource::group && right.operation == Operation::alter_configs)
     otherwise = ". That also permits purging and deleting; kafka-acls.sh can grant AlterConfigs alone";
+  const std::string allow = fmt::format("sluice auth allow {} ", who_text(principal));
+  base::ErrorDetail detail{.subject = right.resource == Resource::cluster ? ""
+                                      : repository                        ? std::string(*repository)
+                                                                          : name,
+                           .missing_right = {std::string(operation_name(right.operation)),
+                                             std::string(repository ? "repository" : resource_name(right.resource)),
+                                             command.starts_with(allow) ? command.substr(allow.size()) : ""}};
   return {unauthorized_on(right.resource),
           fmt::format("{} lacks the right '{}' on {}. An administrator grants it with `{}`{}", principal,
-                      operation_name(right.operation), what, command, otherwise)};
+                      operation_name(right.operation), what, command, otherwise),
+          base::shared(std::move(detail))};
 }
 
 }  // namespace sluice::broker

@@ -95,9 +95,12 @@ Result<void> check_expectation(std::string_view table, const TableWrite& write, 
   const std::uint64_t revision = row ? row->revision : 0;
   if (!write.expected_revision || *write.expected_revision == revision) return {};
   if (row == nullptr)
-    return fail(Errc::conflict, fmt::format("row '{}' of table {} does not exist", shown(write.key), table));
-  return fail(Errc::conflict, fmt::format("row '{}' of table {} has revision {}, not {}: read it again",
-                                          shown(write.key), table, revision, *write.expected_revision));
+    return fail(Errc::conflict, fmt::format("row '{}' of table {} does not exist", shown(write.key), table),
+                {.subject = write.key});
+  return fail(Errc::conflict,
+              fmt::format("row '{}' of table {} has revision {}, not {}: read it again", shown(write.key), table,
+                          revision, *write.expected_revision),
+              {.subject = write.key});
 }
 
 TableState::TableState(std::string name, TableLimits limits)

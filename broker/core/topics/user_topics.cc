@@ -54,7 +54,8 @@ Result<void> UserQueues::has_room_for(std::size_t more_names, std::size_t more_p
     return {};
   return fail(Errc::limit_reached,
               fmt::format("user '{}' has {} queues with {} partitions, and may have {} of each (`sluice auth limit`)",
-                          user, names, partitions, limit));
+                          user, names, partitions, limit),
+              {base::Cause::user_limit});
 }
 
 bool queue_counts_for_user(const Access& rights, std::string_view queue) {

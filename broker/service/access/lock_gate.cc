@@ -19,9 +19,10 @@ std::optional<Error> denial_of_step(Sieve& sieve, const Access& rights, const lo
   if (step.verb() == Step::DELETE_TREE && !rights.allows_all_below(kToLockKey, step.key())) {
     Error denial = sieve.deny(kToLockKey, step.key(), true);
     if (rights.allows(kToLockKey, step.key()))
-      denial.message =
+      denial = {
+          denial.code,
           "the caller may not change every possible key with this prefix, so nothing was deleted; `sluice auth list` "
-          "shows the rights";
+          "shows the rights"};
     return denial;
   }
   if (step.verb() <= Step::CHECK_NOT_EXISTS) return sieve.check(kToReadKey, step.key());

@@ -8,8 +8,8 @@ std::optional<Error> Sieve::check(Operation operation, const TopicRef& topic) {
   if (known == nullptr) return Error{Errc::unknown_topic_id, "there is no topic with id " + topic.id.hex()};
   std::optional<Error> error = check({Resource::topic, operation}, known->name);
   if (error && !allows({Resource::topic, Operation::describe}, known->name))
-    error->message =
-        caller_.login.principal() + " lacks a right on the topic with this id; `sluice auth status` shows which";
+    error = Error{error->code, caller_.login.principal() +
+                                   " lacks a right on the topic with this id; `sluice auth status` shows which"};
   return error;
 }
 

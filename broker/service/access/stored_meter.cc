@@ -66,7 +66,8 @@ void StoredMeter::restrict_if_full(const Login& login, std::vector<ProducePart>&
       Errc::limit_reached,
       fmt::format("the topics of user '{}' store {}, and its limit is {}: delete topics or old records, or raise it "
                   "with `sluice auth limit`",
-                  login.user, size_text(found->second.bytes), size_text(static_cast<std::uint64_t>(*most)))});
+                  login.user, size_text(found->second.bytes), size_text(static_cast<std::uint64_t>(*most))),
+      base::shared({base::Cause::user_limit})});
   const bool may_remove = found->second.bytes < found->second.removes_below;
   for (ProducePart& part : parts) {
     const TopicInfo* const topic =

@@ -12,6 +12,8 @@ namespace sluice::broker {
 void set_error(pb::Answer& answer, const Error& error) {
   answer.set_error(std::string(errc_name(error.code)));
   answer.set_why(error.message);
+  answer.set_error_cause(static_cast<std::uint32_t>(error.cause()));
+  answer.set_error_subject(std::string(error.subject()));
 }
 
 pb::Answer refusing_answer(const Error& error) {
@@ -28,7 +30,10 @@ Errc errc_named(std::string_view name) {
 
 std::optional<Error> error_of(const pb::Answer& answer) {
   if (answer.error().empty()) return std::nullopt;
-  return Error{errc_named(answer.error()), answer.why()};
+  Error error{errc_named(answer.error()), answer.why()};
+  if (answer.error_cause() != 0 || !answer.error_subject().empty())
+    error.detail = base::shared({base::Cause{answer.error_cause()}, answer.error_subject()});
+  return error;
 }
 
 Error not_served(RaftGroupId group) {

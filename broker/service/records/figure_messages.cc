@@ -46,6 +46,7 @@ std::string encode_logs_answer(std::span<const LogFigures> logs) {
     if (log.error) {
       told.set_error(std::string(errc_name(log.error->code)));
       told.set_why(log.error->message);
+      told.set_error_cause(static_cast<std::uint32_t>(log.error->cause()));
       continue;
     }
     told.set_start(log.start.value);
@@ -77,7 +78,8 @@ Result<std::vector<LogFigures>> decode_logs_answer(std::string_view bytes, std::
   logs.reserve(count);
   for (const pb::LogsAnswer::Log& told : answer.logs()) {
     if (!told.error().empty()) {
-      logs.push_back({Error{errc_named(told.error()), told.why()}});
+      logs.push_back({Error{errc_named(told.error()), told.why(),
+                            told.error_cause() == 0 ? nullptr : base::shared({base::Cause{told.error_cause()}})}});
       continue;
     }
     for (const std::int64_t offset : {told.start(), told.stable(), told.committed_end(), told.aborted_before_start()})

@@ -71,11 +71,11 @@ Result<WriteTableCommand> command_of(const Caller& caller, WriteRowsRequest requ
                 fmt::format("the comment has {} bytes, and may have {}", request.comment.size(), kMostCommentBytes));
   std::set<std::string_view> keys;
   for (const RowChange& row : request.rows) {
-    if (auto sound = check_row(row); !sound) return fail(sound.error());
-    if (request.table == kDiscoveryTable)
-      if (auto sound = check_route_or_policy(row); !sound) return fail(sound.error());
+    auto sound = check_row(row);
+    if (sound && request.table == kDiscoveryTable) sound = check_route_or_policy(row);
+    if (!sound) return fail(sound.error().code, sound.error().message, {.subject = row.key.substr(0, kMostKeyBytes)});
     if (!keys.insert(row.key).second)
-      return fail(Errc::invalid_argument, fmt::format("the write names '{}' twice", row.key));
+      return fail(Errc::invalid_argument, fmt::format("the write names '{}' twice", row.key), {.subject = row.key});
   }
   RowAttributes shared = attributes_of(caller);
   add_attribute(shared, attribute::kComment, request.comment);

@@ -91,7 +91,8 @@ Result<void> TopicJobs::has_room_for(std::size_t count, std::string_view limited
           Errc::limit_reached,
           fmt::format(
               "the topics of user '{}' have {} partitions and may have {}, so {} more do not fit (`sluice auth limit`)",
-              user, held, *limit, count));
+              user, held, *limit, count),
+          {base::Cause::user_limit});
   }
   const std::size_t have = context_.view.partition_count() + planned_partitions_;
   const std::size_t most = partition_limit(context_.view, context_.options.max_partitions);

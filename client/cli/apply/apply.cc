@@ -108,7 +108,7 @@ class Run {
                                "upgrade the broker. Apply needs release 0.2, and queues and webhooks need a later one");
     if (error.code != cancelled && error.code != conflict && error.code != in_use && error.code != topic_exists &&
         error.code != queue_exists)
-      return session_.complain(attempt, Error{error.code, why});
+      return session_.complain(attempt, error.with_message(why));
     session_.complain(problem, "run the command again");
     return error.code == cancelled ? kInterrupted : kFailed;
   }

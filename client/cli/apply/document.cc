@@ -31,13 +31,11 @@ Result<void> read_tree(const std::string& file, const std::string& text, ConfigT
   return read_literal_yaml(text, tree);
 }
 
-/// The errors of ConfigTree begin with `line N`.
-void add_syntax_error(const std::string& file, const std::string& message, Findings& findings) {
-  constexpr std::string_view kStart = "line ";
-  std::size_t line = 1;
-  if (!message.starts_with(kStart)) return findings.add({file, line}, message);
-  const char* const rest = std::from_chars(&message[kStart.size()], message.data() + message.size(), line).ptr;
-  findings.add({file, line}, std::string("the line") + rest);
+/// A finding has its line in front, so its text need not repeat the number of line_error().
+void add_syntax_error(const std::string& file, const Error& error, Findings& findings) {
+  const std::string line(error.subject());
+  if (line.empty()) return findings.add({file, 1}, error.message);
+  findings.add({file, std::stoul(line)}, "the line" + error.message.substr(("line " + line).size()));
 }
 
 /// The parser's error for a text from a web page does not name its cause.
@@ -127,7 +125,7 @@ bool Entry::defines(std::string_view kind, std::string_view name) const {
 std::vector<Entry> read_documents(const std::string& file, const std::string& text, ConfigTree& tree,
                                   Findings& findings) {
   if (const auto read = read_tree(file, text, tree); !read) {
-    add_syntax_error(file, read.error().message, findings);
+    add_syntax_error(file, read.error(), findings);
     add_marks_of_pasting(file, text, findings);
     return {};
   }

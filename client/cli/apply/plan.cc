@@ -146,7 +146,7 @@ Result<Plan> make_plan(const Client& client, const ApplyFiles& files, const Appl
   check_deletes(plan);
   for (const Kind& kind : kKinds)
     if (const auto planned = files.sections.at(kind.section)->plan(plan); !planned)
-      return Error{planned.error().code, fmt::format("{}: {}", kind.section, planned.error().message)};
+      return planned.error().with_message(fmt::format("{}: {}", kind.section, planned.error().message));
   for (Change& change : plan.changes) {
     if (change.details.empty()) continue;
     if (change.action == Change::Action::adopt) change.compare("owner", "", files.owner);

@@ -60,7 +60,7 @@ std::map<std::string, Error> send_wave(const Admin& admin, const Wave& wave, boo
 std::string culprit_of(const Plan& plan, const std::string& id, const Error& error) {
   for (const auto& [stage, rows] : plan.rows)
     for (const auto& [rank, row] : rows)
-      if (error.message.find("'" + row.write.key + "'") != std::string::npos) return row.id;
+      if (error.subject() == row.write.key) return row.id;
   return id;
 }
 
@@ -118,7 +118,7 @@ Result<void> carry_out(const Plan& plan, OwnerLock& lock) {
     if (auto held = lock.renew(); !held) return held;
     if (const auto failures = send_wave(plan.admin, wave, false); !failures.empty()) {
       const auto& [id, error] = *failures.begin();
-      return Error{error.code, fmt::format("{}: {}", culprit_of(plan, id, error), error.message)};
+      return error.with_message(fmt::format("{}: {}", culprit_of(plan, id, error), error.message));
     }
   }
   if (plan.given_up.empty() && !plan.options.take_over) return {};

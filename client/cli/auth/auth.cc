@@ -86,7 +86,7 @@ int complain_of_auth(const Session& session, std::string_view attempt, const Err
     case ErrorCode::connection_lost:
       return session.complain(
           problem, "a change may have been made; `sluice auth user show NAME` and `sluice auth list` show it");
-    default: return session.complain(attempt, Error{error.code, visible(error.message), error.retriable, 0});
+    default: return session.complain(attempt, error.with_message(visible(error.message)));
   }
 }
 

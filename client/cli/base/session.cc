@@ -42,38 +42,42 @@ Result<BrokerChoice> from_context(const std::string& name, std::string source) {
   return chosen;
 }
 
-/// The library reports a failure of TLS as `unauthenticated`, but no new login cures it. Empty: it is about the login.
-std::string_view advice_about_tls(std::string_view message) {
-  const auto says = [&](std::string_view words) { return message.find(words) != std::string_view::npos; };
-  if (says(" is not from the CA sha256:"))
-    return "if the broker has a new CA, keep your secret and put the new hash after ?ca= in your line (`sluice login` "
-           "has stored it in contexts.json). On the broker's machine, `sudo sluice auth ca --output json` prints the "
-           "hash as \"pin\". If the broker has the operator's certificate, write ?ca=file:PATH with the file of its CA";
-  if (says(" is not from a CA "))
-    return "get the certificate of the broker's CA from the operator, and end your line with ?ca=file:PATH";
-  if (says("the certificate of ")) return "your secret was not tried; check the address, or tell the broker's operator";
-  if (says(" does not answer with TLS") || says("the TLS handshake with "))
-    return "your secret was not tried; on the broker's machine, `sudo sluice status --broker /var/lib/sluice` shows "
-           "problems with TLS";
-  return "";
+/// Empty: the error's code decides.
+std::string_view advice_for_cause(ErrorCause cause) {
+  switch (cause) {
+    case ErrorCause::damaged_partition:
+      return "`sluice status` says whether the partition can be repaired; `sluice topic trim TOPIC --damaged "
+             "--dry-run` "
+             "lists the lost records";
+    case ErrorCause::user_limit: return "free some of your user's share, or ask an administrator for a larger one";
+    case ErrorCause::name_lookup:
+      return "check the broker's name, and the name servers in /etc/resolv.conf; `getent hosts NAME` tries them";
+    case ErrorCause::slow_handshake:
+      return "try again; on the broker's machine, look at the load and at `sudo sluice status`";
+    case ErrorCause::other_ca:
+      return "if the broker has a new CA, keep your secret and put the new hash after ?ca= in your line (`sluice "
+             "login` "
+             "has stored it in contexts.json). On the broker's machine, `sudo sluice auth ca --output json` prints the "
+             "hash as \"pin\". If the broker has the operator's certificate, write ?ca=file:PATH with the file of its "
+             "CA";
+    case ErrorCause::unknown_ca:
+      return "get the certificate of the broker's CA from the operator, and end your line with ?ca=file:PATH";
+    case ErrorCause::bad_certificate:
+      return "your secret was not tried; check the address, or tell the broker's operator";
+    case ErrorCause::tls_handshake:
+      return "your secret was not tried; on the broker's machine, `sudo sluice status --broker /var/lib/sluice` shows "
+             "problems with TLS";
+    default: return "";
+  }
 }
 
 /// Replaces the library's advice, which is for programs, by advice for people.
 std::string advice_for(const Error& error) {
-  if (error.code == ErrorCode::io_error && error.message.find(" stopped serving ") != std::string::npos)
-    return "`sluice status` says whether the partition can be repaired; `sluice topic trim TOPIC --damaged --dry-run` "
-           "lists the lost records";
-  if (error.message.find("`sluice auth limit`") != std::string::npos ||
-      error.message.find(" kept for other users") != std::string::npos)
-    return "free some of your user's share, or ask an administrator for a larger one";
+  if (const std::string_view advice = advice_for_cause(error.cause()); !advice.empty()) return std::string(advice);
   switch (error.code) {
     case ErrorCode::unknown_topic: return "`sluice topic list` shows the topics; `sluice topic create NAME` makes one";
     case ErrorCode::topic_exists: return "`sluice topic describe NAME` shows it, `sluice topic alter NAME` changes it";
     case ErrorCode::not_connected:
-      if (error.message.find(" the name '") != std::string::npos)
-        return "check the broker's name, and the name servers in /etc/resolv.conf; `getent hosts NAME` tries them";
-      if (error.message.find(" has not finished the TLS handshake") != std::string::npos)
-        return "try again; on the broker's machine, look at the load and at `sudo sluice status`";
       return "check that the broker runs there, and that this is its native address (port 4150, unless --native-listen "
              "says otherwise; Kafka's is another one)";
     case ErrorCode::timed_out:
@@ -92,7 +96,6 @@ std::string advice_for(const Error& error) {
     case ErrorCode::no_responders:
       return "start one: `sluice reply SUBJECT --echo`, or look for a typing error in the subject";
     case ErrorCode::unauthenticated:
-      if (const std::string_view advice = advice_about_tls(error.message); !advice.empty()) return std::string(advice);
       return "give `sluice login` a valid connection line; on the broker's machine, `sudo sluice auth user add NAME "
              "--admin | sluice login` makes one";
     case ErrorCode::unauthorized:

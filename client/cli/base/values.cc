@@ -52,7 +52,7 @@ int complain_of_config(const Session& session, std::string_view attempt, const E
     case ErrorCode::timed_out:
     case ErrorCode::connection_lost:
       return session.complain(problem, "try again; `sluice config history` shows whether a change was made");
-    default: return session.complain(attempt, Error{error.code, visible(error.message), error.retriable, 0});
+    default: return session.complain(attempt, error.with_message(visible(error.message)));
   }
 }
 

@@ -11,8 +11,9 @@
 
 namespace sluice::cli {
 
+/// The error's subject is the number of the line.
 inline Error line_error(std::size_t number, std::string_view why) {
-  return invalid_argument(fmt::format("line {} {}", number, why));
+  return invalid_argument(fmt::format("line {} {}", number, why)).with_detail({.subject = std::to_string(number)});
 }
 
 /// One warning for all settings that give the same reason for doubt.

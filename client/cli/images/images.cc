@@ -91,7 +91,7 @@ int complain_of_images(const Session& session, std::string_view attempt, const E
       return report(error.message, "a part may be done, and all remaining images are whole; run the command again",
                     error.code == ErrorCode::conflict ? kObjectConflict : kFailed);
     case ErrorCode::unauthorized:
-      if (error.message.find(kBucketTopicPrefix) == std::string::npos) return session.complain(attempt, error);
+      if (!error.subject().starts_with(kBucketTopicPrefix)) return session.complain(attempt, error);
       return report(error.message,
                     "this verb needs the bucket's rights, which cover all repositories. With --pull or --own-images, "
                     "use `crane ls` or `crane delete` at the registry",

@@ -27,7 +27,7 @@ int report_key_written(const Session& session, const KeyOptions& given, const Re
   if (revision) return kDone;
   const Error& error = revision.error();
   // Behind a transaction, `kv get` would show the old value.
-  if (error.message.ends_with("`sluice transaction list` names it"))
+  if (error.cause() == ErrorCause::open_transaction)
     return session.complain(visible(error.message),
                             error.code == ErrorCode::timed_out
                                 ? "nothing was written; try again when the transaction has ended"

@@ -88,7 +88,7 @@ bool read_duration(const Session& session, std::string_view flag, const std::opt
 }
 
 int complain_of_bucket(const Session& session, std::string_view attempt, std::string_view bucket, const Error& error) {
-  const Error shown{error.code, visible(error.message)};
+  const Error shown = error.with_message(visible(error.message));
   const std::string advice = bucket_advice(error.code, bucket);
   if (advice.empty()) return session.complain(attempt, shown);
   session.complain(fmt::format("{}: {}", attempt, shown.message), advice);

@@ -31,7 +31,8 @@ void ViewCall::start(SteadyTime deadline) {
     const std::string_view cause =
         is_held_back ? "; an open transaction may hold its records back, and `sluice transaction list` names it" : "";
     self->fail(make_error(ErrorCode::timed_out,
-                          fmt::format("the view of '{}' did not catch up in time{}", self->view_->topic, cause), true));
+                          fmt::format("the view of '{}' did not catch up in time{}", self->view_->topic, cause), true)
+                   .with_detail({is_held_back ? ErrorCause::open_transaction : ErrorCause::none}));
   });
   writes_.empty() ? catch_up() : step();
 }
@@ -50,9 +51,9 @@ void ViewCall::step() {
 
 void ViewCall::fail(const Error& why) {
   if (!under_way_ && !stored_at_) return finish(why);
-  finish(make_error(ErrorCode::outcome_unknown,
-                    fmt::format("the write of {} {} stored, but {}", quoted_key(writes_.front().key),
-                                stored_at_ ? "was" : "may be", why.message)));
+  finish(caused_by(
+      why, ErrorCode::outcome_unknown, false,
+      fmt::format("the write of {} {} stored, but ", quoted_key(writes_.front().key), stored_at_ ? "was" : "may be")));
 }
 
 void ViewCall::finish(Result<std::int64_t> outcome) {

@@ -9,7 +9,8 @@ namespace sluice::objects {
 Result<void> check_object_name(std::string_view name) {
   if (name.size() > kMaxObjectNameBytes)
     return make_error(ErrorCode::too_large, fmt::format("the bucket takes names of up to {} bytes, and {} has {}",
-                                                        kMaxObjectNameBytes, quoted_key(name), name.size()));
+                                                        kMaxObjectNameBytes, quoted_key(name), name.size()))
+        .with_detail({ErrorCause::bucket});
   if (!name.empty() && is_printable(name)) return {};
   return make_error(ErrorCode::invalid_argument,
                     fmt::format("{} is no object's name: use 1 to {} bytes of UTF-8 without control characters",

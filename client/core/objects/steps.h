@@ -90,7 +90,8 @@ bool enlist(Core& core, std::vector<std::shared_ptr<T>>& list, std::shared_ptr<T
 
 /// An error whose message has its own advice. `predicate` continues "the bucket 'NAME' ".
 inline Error bucket_error(ErrorCode code, std::string_view bucket, std::string_view predicate) {
-  return make_error(code, fmt::format("the bucket '{}' {}", bucket, predicate));
+  return make_error(code, fmt::format("the bucket '{}' {}", bucket, predicate))
+      .with_detail({ErrorCause::bucket, std::string(bucket)});
 }
 
 inline Error client_closed() { return make_error(ErrorCode::closed, "the client was closed"); }

@@ -28,8 +28,7 @@ void Identity::Impl::finish_start() {
     return std::exchange(started_, nullptr)({});
   }
   if (!is_late) return;
-  if (!connection_ && !obstacle_)
-    return end(make_error(ErrorCode::not_connected, core->cluster.last_error().message, true));
+  if (!connection_ && !obstacle_) return end(caused_by(core->cluster.last_error(), ErrorCode::not_connected, true));
   end(make_error(ErrorCode::timed_out,
                  "the certificate of the mesh did not come in time" + (obstacle_ ? ": " + obstacle_->message : ""),
                  true));

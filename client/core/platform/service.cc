@@ -165,7 +165,7 @@ void Service::Impl::await_list(SteadyTime deadline, Callback<void(Result<void>)>
     Cluster& cluster = self->core->cluster;
     self->waiters.extract(number).mapped().done(
         cluster.connection(NodeId(0)) ? make_error(ErrorCode::timed_out, "the instances were not read in time", true)
-                                      : make_error(ErrorCode::not_connected, cluster.last_error().message, true));
+                                      : caused_by(cluster.last_error(), ErrorCode::not_connected, true));
   });
   waiters[last_waiter] = {std::move(done), timer};
 }

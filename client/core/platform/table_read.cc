@@ -39,7 +39,7 @@ void TableRead::start(std::optional<SteadyTime> deadline) {
       deadline_ = 0;
       if (start_from_cache()) return;
       fail(connection_ ? make_error(ErrorCode::timed_out, fmt::format("the {} were not read in time", what()), true)
-                       : make_error(ErrorCode::not_connected, core_->cluster.last_error().message, true));
+                       : caused_by(core_->cluster.last_error(), ErrorCode::not_connected, true));
     });
   const auto self = shared_from_this();
   ask();

@@ -67,7 +67,7 @@ void Producer::Impl::conditional_refused(Partition& partition, const OutgoingBat
   if (batch->ambiguous && !(idempotent_ && error.code == ErrorCode::conflict)) {
     partition.must_renew = true;
     const Error in_doubt =
-        make_error(ErrorCode::outcome_unknown, "an earlier attempt got no answer, and " + error.message);
+        caused_by(error, ErrorCode::outcome_unknown, false, "an earlier attempt got no answer, and ");
     return resolve(partition, batch, nullptr, &in_doubt);
   }
   partition.must_renew |= error.code != ErrorCode::conflict && batch->attempts > 1;  // a full disk may store it later

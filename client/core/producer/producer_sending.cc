@@ -407,7 +407,7 @@ void Producer::Impl::refused(Partition& partition, OutgoingBatch& batch, const E
     // A new identity for each denied batch would use up the node's producers. The first batch that is allowed again
     // gets out_of_order_sequence, and asks for one.
     const Error in_doubt =
-        make_error(ErrorCode::outcome_unknown, "an earlier attempt got no answer, and " + error.message);
+        caused_by(error, ErrorCode::outcome_unknown, false, "an earlier attempt got no answer, and ");
     return resolve(partition, *itself, nullptr, batch.ambiguous ? &in_doubt : &error);
   }
   // The error is final. The batch did not use its sequences, so the batches behind it need new ones.

@@ -93,7 +93,7 @@ void TransactionalId::end(Decision decision, Done done) {
                         ErrorCode::outcome_unknown,
                         fmt::format("the commit of '{}' got no answer, and then: {}", options_.id, why.message)));
                   prepare(core_.deadline(kLongest), [why, done = std::move(done)](const Result<void>& renewed) mutable {
-                    done(renewed.error_or(make_error(ErrorCode::invalid_producer_epoch, why.message)));
+                    done(renewed.error_or(caused_by(why, ErrorCode::invalid_producer_epoch, false)));
                   });
                 });
 }

@@ -31,12 +31,7 @@ void ProblemSlot::remove() {
   ++problems_.changes;
 }
 
-Error asking_for(std::string_view flags, Error error) {
-  if (const std::size_t end = error.message.find(" --", error.message.find("`sluice auth allow "));
-      end != std::string::npos)
-    error.message = fmt::format("{} {}`", error.message.substr(0, end), flags);
-  return error;
-}
+Error asking_for(std::string_view flags, Error error) { return error.with_grant(flags); }
 
 bool is_outage(const Error& error) {
   switch (error.code) {

@@ -97,12 +97,57 @@ enum class ErrorCode : std::uint16_t {
 /// The code's name in the enumeration above.
 std::string_view error_name(ErrorCode code);
 
-/// An error of the library. `code` and `retriable` are for programs, and the rest is for people.
+/// Tells errors of one code apart where their remedies differ. A later broker may send further numbers.
+enum class ErrorCause : std::uint32_t {
+  none = 0,
+  damaged_partition = 1,  ///< the partition has stopped serving after a disk error
+  user_limit = 2,         ///< the user has taken its share of connections, partitions or bytes
+  name_lookup = 3,        ///< the host's name has no address, or no name server answers
+  tls_handshake = 4,      ///< the server has no TLS, or the handshake has failed
+  bad_certificate = 5,    ///< the server's certificate has expired, has another name, or is not valid otherwise
+  unknown_ca = 6,         ///< the server's certificate is from no trusted CA
+  other_ca = 7,           ///< the server's certificate is not from the CA with the given hash
+  // No broker sends the following ones.
+  slow_handshake = 1000,    ///< the broker accepts connections, and has not finished the TLS handshake
+  open_transaction = 1001,  ///< a transaction may hold back the records that the call waits for
+  bucket = 1002,            ///< a rule or the state of a bucket; the message has the remedy
+};
+
+/// The permission that a call lacks. Error::subject() is the name of the resource.
+struct MissingRight {
+  std::string operation = {};  ///< such as `read` or `write`
+  std::string resource = {};   ///< the type, such as `topic`, `group` or `cluster`
+  std::string grant = {};      ///< the flags of `sluice auth allow` that give it; empty = it needs another command
+};
+
+/// The fields that only some errors have. Read them through the functions of Error.
+struct ErrorDetail {
+  ErrorCause cause = ErrorCause::none;
+  std::string subject = {};
+  MissingRight missing_right = {};
+};
+
+/// An error of the library. Its texts are for people and may change, so a program decides by the other fields.
 struct Error {
   ErrorCode code = ErrorCode::internal;
-  std::string message = {};       ///< what happened, and to what
-  bool retriable = false;         ///< the same call may succeed later
-  std::int32_t service_code = 0;  ///< with service_error: the responder's own code
+  std::string message = {};                        ///< what happened, and to what
+  bool retriable = false;                          ///< the same call may succeed later
+  std::int32_t service_code = 0;                   ///< with service_error: the responder's own code
+  std::shared_ptr<const ErrorDetail> detail = {};  ///< may be null
+
+  /// Why it has happened, if the code does not say enough.
+  ErrorCause cause() const;
+  /// The key, bucket or denied resource that the error is about. Empty if it names none.
+  std::string_view subject() const;
+  /// Null unless the broker has explained a denial. It explains the first 16 of a request.
+  const MissingRight* missing_right() const;
+  /// Returns this error with another message.
+  Error with_message(std::string other) const;
+  /// Returns this error with other details.
+  Error with_detail(ErrorDetail other) const;
+  /// Returns this denial with the advice to grant `flags`, for a caller that knows all the rights that it needs.
+  /// Any other error stays as it is.
+  Error with_grant(std::string_view flags) const;
 
   /// Advice in a few words: the next thing to do.
   std::string_view advice() const;

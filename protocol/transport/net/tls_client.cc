@@ -42,6 +42,18 @@ int verify_with_pin(X509_STORE_CTX* store, void* pin) {
   return 0;
 }
 
+bool is_about_the_ca(long verdict) {
+  switch (verdict) {
+    case X509_V_ERR_CERT_UNTRUSTED:
+    case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
+    case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
+    case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
+    case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
+    case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE: return true;
+    default: return false;
+  }
+}
+
 std::string why_not_accepted(const SSL* ssl, const TlsTrust& trust, const std::string& host) {
   const long verdict = SSL_get_verify_result(ssl);
   switch (verdict) {
@@ -54,14 +66,10 @@ std::string why_not_accepted(const SSL* ssl, const TlsTrust& trust, const std::s
     case X509_V_ERR_CERT_HAS_EXPIRED: return "has expired. Renew it, or correct this machine's clock";
     case X509_V_ERR_CERT_NOT_YET_VALID: return "is not valid yet. Compare the clocks of both machines";
     case X509_V_ERR_INVALID_PURPOSE: return "is not for servers. Get one with the extended key usage serverAuth";
-    case X509_V_ERR_CERT_UNTRUSTED:
-    case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
-    case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
-    case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
-    case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
-    case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE: break;
-    default: return fmt::format("is not valid: {}. Replace it", X509_verify_cert_error_string(verdict));
+    default: break;
   }
+  if (!is_about_the_ca(verdict))
+    return fmt::format("is not valid: {}. Replace it", X509_verify_cert_error_string(verdict));
   // A chain that ends with a root lacks nothing.
   const bool has_root =
       verdict == X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT || verdict == X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN;
@@ -76,6 +84,12 @@ std::string why_not_accepted(const SSL* ssl, const TlsTrust& trust, const std::s
   if (trust.kind == TlsTrust::Kind::pem) return "is not from the given CA. Check the address, or give this server's CA";
   return "is not from a CA that this system trusts. Name the server's CA, or add it to the system's store" +
          other_cause;
+}
+
+base::Cause cause_of_refusal(const SSL* ssl, const TlsTrust& trust) {
+  if (!is_about_the_ca(SSL_get_verify_result(ssl)) || trust.kind == TlsTrust::Kind::pem)
+    return base::Cause::bad_certificate;
+  return trust.kind == TlsTrust::Kind::pin ? base::Cause::other_ca : base::Cause::unknown_ca;
 }
 
 /// A handshake that nobody owns yet. Its stream's side holds it, until the handshake ends or is given up.
@@ -137,11 +151,13 @@ class TlsClientSide final : public TlsSide {
     const std::string reason = openssl::take_error();
     if (SSL_get_verify_result(ssl) != X509_V_OK && context_->trust.kind != TlsTrust::Kind::anybody)
       return {Errc::config,
-              fmt::format("the certificate of {} {}", peer_, why_not_accepted(ssl, context_->trust, host_))};
+              fmt::format("the certificate of {} {}", peer_, why_not_accepted(ssl, context_->trust, host_)),
+              base::shared({cause_of_refusal(ssl, context_->trust)})};
+    const auto detail = base::shared({base::Cause::tls_handshake});
     if (code == SSL_R_WRONG_VERSION_NUMBER || code == SSL_R_PACKET_LENGTH_TOO_LONG)
       return {Errc::unsupported,
-              fmt::format("{} does not answer with TLS. Check the port, and that the server has TLS", peer_)};
-    return {Errc::unsupported, fmt::format("the TLS handshake with {} failed: {}", peer_, reason)};
+              fmt::format("{} does not answer with TLS. Check the port, and that the server has TLS", peer_), detail};
+    return {Errc::unsupported, fmt::format("the TLS handshake with {} failed: {}", peer_, reason), detail};
   }
 
   EventLoop& loop_;

@@ -32,10 +32,9 @@ void add_stored(const ConfigKeys& keys, StoredSettings& into) {
 
 /// The broker advises --serve, which would let a reviewer act as the service.
 Error with_advice_to_read(Error error, const Names& layers) {
-  const std::size_t advice = error.message.find(" --serve");
   for (const std::string& layer : layers)
-    if (advice != std::string::npos && error.message.find(fmt::format("'{}{}/'", kLayerKeys, layer)) < advice)
-      return {error.code, fmt::format("{} --read-keys '{}{}/>'`", error.message.substr(0, advice), kLayerKeys, layer)};
+    if (error.subject() == fmt::format("{}{}/", kLayerKeys, layer))
+      return error.with_grant(fmt::format("--read-keys '{}>'", error.subject()));
   return error;
 }
 
