@@ -25,9 +25,10 @@ struct RegistryStats {
   std::size_t refusing_count = 0;
   std::array<std::size_t, kCheckKindNames.size()> leases = {};
   std::uint64_t became_suspect = 0, became_down = 0, forgotten = 0, taken_over = 0;
-  bool holds = false;                      ///< as LeaseBook::holds()
-  std::vector<SeenRollout> rollouts = {};  ///< up to kMostServices; those that have stood still longest come first
-  std::vector<MeshedService> meshed = {};  ///< up to kMostServices; those that their policy cuts off come first
+  bool holds = false;                          ///< as LeaseBook::holds()
+  std::vector<SeenRollout> rollouts = {};      ///< up to kMostServices; those that have stood still longest come first
+  std::vector<MeshedService> meshed = {};      ///< up to kMostServices; those that their policy cuts off come first
+  std::vector<StandInVersion> stand_ins = {};  ///< up to kMostServices
 };
 
 }  // namespace sluice::broker

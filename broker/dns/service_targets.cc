@@ -37,29 +37,33 @@ bool is_dns_name(std::string_view name) {
 }
 
 ServiceTargets::ServiceTargets(const RegistryView& registry, std::string_view service) {
-  registry.for_each(instance_keys(service), [&](const Row&, const Instance& instance) { add(instance); });
+  const Split& split = registry.split(service);
+  registry.for_each(instance_keys(service),
+                    [&](const Row&, const Instance& instance) { add(instance, rank_of(split, instance.version)); });
 }
 
 ServiceTargets::ServiceTargets(const std::vector<Instance>& instances) {
-  for (const Instance& instance : instances) add(instance);
+  for (const Instance& instance : instances) add(instance, 0);
 }
 
-void ServiceTargets::add(const Instance& instance) {
+void ServiceTargets::add(const Instance& instance, std::size_t rank) {
   if (instance.state() != InstanceState::up) return;
   std::vector<std::string> tags = {""};
   for (const std::string& tag : instance.tags) tags.push_back(lower_cased(tag));
   if (const InstanceEndpoint* const mesh = endpoint_to_call(instance.endpoints, true)) {
     std::erase(tags, kMeshEndpointName);
-    add(target_of(instance, mesh), {std::string(kMeshEndpointName)});
+    add(target_of(instance, mesh), {std::string(kMeshEndpointName)}, rank);
   }
-  add(target_of(instance, instance.endpoint()), tags);
+  add(target_of(instance, instance.endpoint()), tags, rank);
 }
 
-void ServiceTargets::add(DnsTarget target, const std::vector<std::string>& tags) {
+void ServiceTargets::add(DnsTarget target, const std::vector<std::string>& tags, std::size_t rank) {
   if (target.address.empty() && !is_dns_name(target.name)) return;
   const auto place = static_cast<std::uint32_t>(targets_.size());
   for (const std::string& tag : tags) {
     Tagged& tagged = by_tag_[tag];
+    if (rank > tagged.rank) continue;
+    if (rank < tagged.rank) tagged = {{}, rank, false, {}};
     if (tagged.all.empty() || tagged.all.back() != place) tagged.all.push_back(place);
     tagged.has_address |= !target.address.empty();
   }

@@ -1,5 +1,6 @@
 // The instances of one service that are up, as DNS needs them. A query takes time only for the targets that it gets.
 // A target is an instance's first endpoint. The tag `mesh` selects the endpoints of that name.
+// A tag has only its instances with the lowest rank_of() in the service's split.
 // Pure. Owner: Zone, which makes a new object when the service has changed.
 #pragma once
 
@@ -52,11 +53,12 @@ class ServiceTargets {
   using List = std::vector<std::uint32_t>;  ///< places in targets_
   struct Tagged {
     List all;
+    std::size_t rank = SIZE_MAX;
     bool has_address = false;
     std::map<DnsWish::Type, List> by_type;  ///< each is made for its first query
   };
-  void add(const Instance& instance);
-  void add(DnsTarget target, const std::vector<std::string>& tags);
+  void add(const Instance& instance, std::size_t rank);
+  void add(DnsTarget target, const std::vector<std::string>& tags, std::size_t rank);
   List list_for(const Tagged& tagged, DnsWish wish) const;
 
   std::vector<DnsTarget> targets_;

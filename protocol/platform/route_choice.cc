@@ -109,6 +109,12 @@ std::optional<std::size_t> part_of(const Split& split, std::string_view version)
   return std::nullopt;
 }
 
+std::size_t rank_of(const Split& split, std::string_view version) {
+  const auto nth = part_of(split, version);
+  if (split.empty() || (nth && split[*nth].weight != 0)) return 0;
+  return 1 + split.size() - nth.value_or(split.size());
+}
+
 // Source: FNV-1a by Fowler, Noll and Vo, in the public domain.
 std::uint64_t point_of(std::string_view key) {
   std::uint64_t hash = 0xcbf29ce484222325ULL;

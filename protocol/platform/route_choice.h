@@ -1,5 +1,5 @@
-// The rules that divide calls among the versions of a service. The broker's requests and the library's pick() share
-// them. Pure.
+// The rules that divide calls among the versions of a service. Requests, DNS, the mesh and the library's pick()
+// share them. Pure.
 //
 // A range of versions has terms that are separated by spaces, and all of them must hold: `*`, `1.5.*`, `1.4.2`, `>=1.4`,
 // `<2`. An empty range holds for every version. An instance belongs to the first part of a split that has its version.
@@ -34,6 +34,10 @@ base::Result<void> check_one_version(std::string_view version);
 base::Result<void> check_split(const Split& split);
 bool has_version(std::string_view range, std::string_view version);
 std::optional<std::size_t> part_of(const Split& split, std::string_view version);
+/// Only the instances with the lowest rank among those that are up get calls, also in a retry. A version with a weight
+/// has rank 0. Versions without a part follow, and then the parts with the weight 0, from the last to the first. A
+/// rollout puts a rejected version at the front of the split, so that version is the last resort.
+std::size_t rank_of(const Split& split, std::string_view version);
 
 /// The place of a caller's key among all calls. It is the same in every process.
 std::uint64_t point_of(std::string_view key);

@@ -60,7 +60,7 @@ TEST_F(BalancerTest, FiveFailuresEjectForADoublingTimeButNeverMoreThanAThird) {
 
 TEST_F(BalancerTest, AnEjectionEndsWhenTheInstanceIsUpAnew) {
   for (const char* id : {"a", "b", "c"}) add(id);
-  balancer_.set_split({{"a", 100}, {"*", 0}});
+  balancer_.set_split({{"a", 1'000'000}, {"*", 1}});
   EXPECT_EQ(share_of("a", false), 5);
   add("a", 2);
   EXPECT_EQ(share_of("a"), 0) << "another change does not end it";
@@ -84,6 +84,24 @@ TEST_F(BalancerTest, ASplitWithoutInstancesFallsBackAndIsCounted) {
   balancer_.set_split({{"c", 1}});
   EXPECT_NEAR(share_of("a"), 500, 60);
   EXPECT_EQ(balancer_.fallbacks(), 1'000U);
+}
+
+TEST_F(BalancerTest, NeitherFailuresNorRetriesReachAVersionWithoutAWeight) {
+  add("good");
+  for (const char* id : {"bad", "worse"})
+    balancer_.put({.key = id, .id = id, .version = id, .state = InstanceState::up, .endpoints = {{"http", id, 80}}});
+  balancer_.set_split({{"good", 100}, {"*", 0}});
+  EXPECT_EQ(share_of("good", false), 1'000);
+  EXPECT_EQ(balancer_.choose({.except = {{"", "host", 80}}}, now_), nullptr);
+  EXPECT_NE(balancer_.choose({.versions = "bad"}, now_), nullptr) << "a caller may still ask for it";
+}
+
+TEST_F(BalancerTest, ARejectedVersionIsTheLastResort) {
+  for (const char* id : {"rejected", "retired"}) add(id);
+  balancer_.set_split({{"rejected", 0}, {"dead", 100}, {"*", 0}});
+  EXPECT_EQ(share_of("retired", false), 1'000);
+  balancer_.remove("retired");
+  EXPECT_EQ(share_of("rejected"), 1'000);
 }
 
 TEST_F(BalancerTest, ARetryAvoidsTheEndpointsThatItNames) {

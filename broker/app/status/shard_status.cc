@@ -90,6 +90,7 @@ NodeFacts ShardUnit::facts_behind(const NodeSnapshot& node, const NodeStatus& st
   facts.services = {node.registry.unavailable, node.registry.unavailable_count, node.registry.holds,
                     node.registry.refusing,    node.registry.refusing_count,    node.registry.rollouts,
                     node.registry.meshed};
+  facts.services.stand_ins = node.registry.stand_ins;
   facts.issuers = node.access.issuers;
   facts.users = node.users;
   return facts;

@@ -279,6 +279,15 @@ struct Finder {
           fmt::format("instances of '{}' refuse a value of their configuration", name),
           fmt::format("`sluice config explain --service {}` shows the value; correct it, or roll it back", name),
           lower_cased(name));
+    for (const auto& [name, version] : registry.stand_ins)
+      add(Severity::warning, "split_without_instances",
+          fmt::format(
+              "'{}' has no instance with a weight that is up, so the version '{}' gets calls despite its weight 0",
+              name, version),
+          fmt::format(
+              "start a version that has a weight, or choose another with `sluice service route {} --split VERSION=100`",
+              name),
+          name);
     constexpr std::chrono::minutes kAbandonedAfter(3);  // a rollout writes its row each minute
     for (const SeenRollout& rollout : registry.rollouts)
       if (rollout.still_for >= kAbandonedAfter)

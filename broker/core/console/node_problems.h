@@ -55,6 +55,7 @@ struct NodeFacts {
     std::size_t refusing_count = 0;
     std::vector<SeenRollout> rollouts = {};
     std::vector<MeshedService> meshed = {};
+    std::vector<StandInVersion> stand_ins = {};
   };
 
   Nanos uptime{0};

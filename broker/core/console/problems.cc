@@ -38,6 +38,7 @@ constexpr std::array kKnownProblems = {
     KnownProblem{"zones_alike", "nodes", false, true},
     KnownProblem{"zones_unequal", "nodes", false, true},
     KnownProblem{"service_without_instances", "services", true, true},
+    KnownProblem{"split_without_instances", "services", true, true},
     KnownProblem{"policy_without_instances", "services", true, true},
     KnownProblem{"instances_outside_mesh", "services", false, true},
     KnownProblem{"mesh_off", "services", false, true},

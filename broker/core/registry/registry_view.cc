@@ -43,7 +43,7 @@ RegistryView::Place RegistryView::ByNode::place(const Row* row) {
 void RegistryView::take(const TableChanges& changes, const Changed& changed) {
   for (const RowPtr& row : changes.rows) {
     const Row* const old = table_.find(row->key);
-    if (row->key.starts_with(kRouteKeys)) routes_ = routes_ + (row->removed ? 0 : 1) - (old == nullptr ? 0 : 1);
+    if (row->key.starts_with(kRouteKeys)) take_split(*row, changes.revision);
     if (row->key.starts_with(kPolicyKeys)) take_policy(*row);
     if (!has_instance_form(*row)) continue;
     const InstancePtr before = old == nullptr ? nullptr : instance(*old);
@@ -90,6 +90,7 @@ bool RegistryView::add(const Row& row, const Instance& instance) {
     count_endings(service.name, 1);
   }
   ++service.by_state[static_cast<std::size_t>(instance.state())];
+  if (instance.state() == InstanceState::up) ++service.up_by_version[instance.version];
   if (refuses_a_setting(instance)) ++service.refusing;
   service.census.count(instance.endpoints, instance.state() == InstanceState::up);
   for (const std::string& tag : instance.tags) is_new |= service.tags[tag]++ == 0;
@@ -108,6 +109,8 @@ bool RegistryView::remove(const Row& row, const Instance& instance) {
   const auto found = services_.find(lower_cased(instance.service));
   ServiceSummary& service = found->second;
   --service.by_state[static_cast<std::size_t>(instance.state())];
+  if (instance.state() == InstanceState::up && --service.up_by_version[instance.version] == 0)
+    service.up_by_version.erase(instance.version);
   if (refuses_a_setting(instance)) --service.refusing;
   service.census.count(instance.endpoints, instance.state() == InstanceState::up, -1);
   bool is_gone = false;
@@ -117,6 +120,31 @@ bool RegistryView::remove(const Row& row, const Instance& instance) {
   count_endings(service.name, -1);
   services_.erase(found);
   return true;
+}
+
+void RegistryView::take_split(const Row& row, std::uint64_t revision) {
+  const std::string service = row.key.substr(kRouteKeys.size());
+  if (row.removed)
+    splits_.erase(service);
+  else
+    splits_[service] = decode_split(row.value).value_or(Split());
+  if (const auto found = services_.find(service); found != services_.end()) found->second.revision = revision;
+}
+
+const Split& RegistryView::split(std::string_view service) const {
+  static const Split none;
+  const auto found = splits_.find(service);
+  return found == splits_.end() ? none : found->second;
+}
+
+std::optional<std::string> RegistryView::stand_in(std::string_view service) const {
+  const Split& parts = split(service);
+  const auto found = parts.empty() ? services_.end() : services_.find(service);
+  if (found == services_.end() || found->second.up_by_version.empty()) return std::nullopt;
+  const auto rank = [&](const auto& one) { return rank_of(parts, one.first); };
+  const auto first = std::ranges::min_element(found->second.up_by_version, {}, rank);
+  if (rank(*first) == 0) return std::nullopt;
+  return first->first;
 }
 
 void RegistryView::take_policy(const Row& row) {

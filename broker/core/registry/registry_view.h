@@ -14,6 +14,7 @@
 #include "broker/core/registry/instance.h"
 #include "broker/core/registry/policy_row.h"
 #include "broker/core/tables/table_view.h"
+#include "protocol/platform/route_choice.h"
 
 namespace sluice::broker {
 
@@ -22,9 +23,10 @@ struct ServiceSummary {
   std::size_t instances = 0;
   std::array<std::uint32_t, kStateNames.size()> by_state = {};
   std::map<std::string, std::uint32_t> tags = {};  ///< the number of instances that have each
-  std::uint64_t revision = 0;                      ///< of the last change of an instance
+  std::uint64_t revision = 0;                      ///< of the last change of an instance or the split
   std::uint32_t refusing = 0;                      ///< the instances that refuse a setting, and are not down
   MeshCensus census = {};
+  std::map<std::string, std::uint32_t> up_by_version = {};
 };
 
 class RegistryView {
@@ -44,10 +46,14 @@ class RegistryView {
   /// The revision at which the names or the tags of services last changed.
   std::uint64_t names_revision() const { return names_revision_; }
   std::size_t instance_count() const { return by_node_.size(); }
-  std::size_t route_count() const { return routes_; }
+  std::size_t route_count() const { return splits_.size(); }
   std::size_t policy_count() const { return policies_.size(); }
   /// Takes the name in lower case. A service without a row has the defaults.
   PolicyRow policy(std::string_view service) const;
+  /// Takes the name in lower case. Empty: the service has no split.
+  const Split& split(std::string_view service) const;
+  /// A version that gets calls despite its weight 0, because no instance with a weight is up.
+  std::optional<std::string> stand_in(std::string_view service) const;
   std::size_t check_count(CheckKind kind) const { return checks_[static_cast<std::size_t>(kind)]; }
 
   /// Whether the name of a service ends with a dot and these words, which are in lower case.
@@ -90,6 +96,7 @@ class RegistryView {
   /// These two return whether a name or a tag has come or gone.
   bool add(const Row& row, const Instance& instance);
   bool remove(const Row& row, const Instance& instance);
+  void take_split(const Row& row, std::uint64_t revision);
   void take_policy(const Row& row);
   void count_endings(std::string_view service, int change);
 
@@ -100,13 +107,13 @@ class RegistryView {
   mutable std::optional<std::set<std::pair<std::string, std::string_view>>> by_address_;
   Services services_;
   std::map<std::string, PolicyRow, std::less<>> policies_;  ///< by service
+  std::map<std::string, Split, std::less<>> splits_;        ///< by service
   std::set<const Row*, ByNode> by_node_;
   std::multimap<std::string, const Row*, std::less<>> named_checks_;  ///< by check and node; not the usual ids
   mutable std::optional<std::set<std::pair<std::string_view, std::string_view>>>
       by_id_;  ///< id, key; made at its first use
   mutable std::unordered_map<const Row*, InstancePtr> decoded_;
   std::array<std::size_t, kCheckKindNames.size()> checks_ = {};
-  std::size_t routes_ = 0;
   std::uint64_t names_revision_ = kEmptyRevision;
 };
 

@@ -25,4 +25,9 @@ struct SeenRollout {
   Nanos still_for{0};  ///< since the row's last change or the node's start, by the node's steady clock
 };
 
+/// See RegistryView::stand_in().
+struct StandInVersion {
+  std::string service, version;
+};
+
 }  // namespace sluice::broker

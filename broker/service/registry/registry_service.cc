@@ -477,6 +477,8 @@ RegistryStats RegistryService::stats() const {
       stats.services.push_back({service.name, service.by_state});
     if (const MeshSwitch mesh = view_.policy(lower).mesh; service.census.concerns_mesh(mesh))
       stats.meshed.push_back({lower, mesh, service.census});
+    if (auto version = view_.stand_in(lower); version && stats.stand_ins.size() < RegistryStats::kMostServices)
+      stats.stand_ins.push_back({lower, std::move(*version)});
     if (service.refusing != 0 && ++stats.refusing_count <= RegistryStats::kMostServices)
       stats.refusing.push_back(service.name);
     if (service.by_state[static_cast<std::size_t>(InstanceState::up)] != 0) continue;

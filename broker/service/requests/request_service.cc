@@ -129,8 +129,15 @@ void RequestService::choose_first_part(Pending& pending, const RequestCall& call
 bool RequestService::choose_next_part(Pending& pending) {
   if (!pending.part.split || pending.refused > What::unfit) return false;
   if (pending.empty_parts.none()) ++context_.stats.split_fallbacks;
-  const auto nth = choose_part(*pending.part.split, pending.point, pending.empty_parts.set(pending.part.nth));
-  pending.part = nth ? ChosenPart{pending.part.split, *nth} : ChosenPart{};
+  const Split& split = *pending.part.split;
+  std::size_t& nth = pending.part.nth;
+  if (nth < split.size() && split[nth].weight != 0) {
+    nth = choose_part(split, pending.point, pending.empty_parts.set(nth)).value_or(split.size());
+  } else {  // in the order of rank_of()
+    while (nth != 0 && split[nth - 1].weight != 0) --nth;
+    if (nth == 0) return false;
+    --nth;
+  }
   pending.tried.reset();
   return true;
 }

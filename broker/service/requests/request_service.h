@@ -7,7 +7,7 @@
 // room after all, the request comes back and the next one is asked. Nothing is posted within a
 // shard: a request reaches its responder, and a reply the caller, in the call that brought it.
 // If the service has a split, the request chooses a part first. If no shard has a server of that part, it chooses among
-// the other parts, and at last among all servers.
+// the other parts, and at last in the order of rank_of().
 // A request or a reply waits here for a few seconds if its receiver is still reading earlier output.
 // Invariants: each request has exactly one outcome, at its deadline at the latest. Requests and their bytes are
 // bounded. Large requests and replies count as memory of their senders until they are passed on.

@@ -243,7 +243,8 @@ bool Responders::may_have(const Serving& serving, const RoutedCall& routed) {
   if (standing != nullptr && !standing->available) return false;
   const std::string_view version = standing != nullptr ? standing->version : std::string_view();
   return (routed.call.versions.empty() || has_version(routed.call.versions, version)) &&
-         (!routed.part.split || part_of(*routed.part.split, version) == routed.part.nth);
+         (!routed.part.split ||
+          part_of(*routed.part.split, version).value_or(routed.part.split->size()) == routed.part.nth);
 }
 
 Responders::ServingPtr Responders::choose(Subject& subject, const RoutedCall& routed, RequestOutcome::What& why) {

@@ -30,7 +30,7 @@ using SplitPtr = std::shared_ptr<const Split>;
 /// The part of its service's split that a request goes to.
 struct ChosenPart {
   SplitPtr split = {};  ///< nullptr: any server may have the request
-  std::size_t nth = 0;
+  std::size_t nth = 0;  ///< the split's size stands for the versions without a part
 };
 
 /// A request on its way to a shard where its subject is served.

@@ -132,11 +132,10 @@ Proto endpoints_of(std::string_view cluster, const std::vector<Part>& parts) {
           .text(load_assignment::kClusterName, cluster)
           .message(load_assignment::kPolicy, Proto().wrapped(load_policy::kOverprovisioningFactor, kCapacityPercent));
   for (const Part& part : parts) {
-    const std::string name = part.is_reserve ? "reserve" : "part-" + std::to_string(part.index);
+    const std::string name = "part-" + std::to_string(part.index);
     Proto group = Proto()
                       .message(locality_endpoints::kLocality, Proto().text(locality::kSubZone, name))
-                      .wrapped(locality_endpoints::kLoadBalancingWeight, part.weight)
-                      .number(locality_endpoints::kPriority, part.is_reserve ? 1 : 0);
+                      .wrapped(locality_endpoints::kLoadBalancingWeight, part.weight);
     for (const Member& member : part.members) group.message(locality_endpoints::kLbEndpoints, endpoint_of(member));
     made.message(load_assignment::kEndpoints, group);
   }

@@ -95,7 +95,7 @@ std::optional<Proto> Configuration::find_cluster(const std::string& name, Librar
   if (options.mode == Mode::envoy) return envoy_cluster(options, *service, tls);
   // With ejections, Java throws an exception if a call meets the removal of its endpoint. That call never ends.
   const std::vector<Part>* const parts = library == Library::grpc_java ? nullptr : find_parts(name);
-  return grpc_cluster(options, *service, tls, parts != nullptr ? members_with_a_share(*parts) : 0);
+  return grpc_cluster(options, *service, tls, parts != nullptr ? count_members(*parts) : 0);
 }
 
 std::optional<Proto> Configuration::find_envoy_listener(const std::string& name) const {

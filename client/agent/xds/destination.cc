@@ -51,9 +51,9 @@ std::vector<Part> usable(std::vector<Part> parts) {
 
 }  // namespace
 
-std::size_t members_with_a_share(const std::vector<Part>& parts) {
+std::size_t count_members(const std::vector<Part>& parts) {
   std::size_t count = 0;
-  for (const Part& part : parts) count += part.is_reserve ? 0 : part.members.size();
+  for (const Part& part : parts) count += part.members.size();
   return count;
 }
 
@@ -73,7 +73,7 @@ Parts parts_of(const ServiceSnapshot& service, bool tls, const HostAddresses& ho
     found.parts.push_back({split.size(), part.weight});
     split.push_back({part.versions, part.weight});
   }
-  Part all{.index = split.size(), .is_reserve = true};
+  std::map<std::size_t, std::vector<Member>> by_rank;
   for (const Instance& instance : service.instances) {
     const Endpoint* const at = endpoint_in_use(instance, tls);
     if (at == nullptr || (!numeric_host(at->host) && !hosts.contains(at->host))) continue;
@@ -87,11 +87,11 @@ Parts parts_of(const ServiceSnapshot& service, bool tls, const HostAddresses& ho
     Member member{{}, static_cast<std::uint16_t>(at->port), std::max(instance.weight, 1U)};
     for (const web::IpAddress& address : addresses) member.addresses.push_back(address.text());
     if (const auto part = part_of(split, instance.version)) found.parts[*part].members.push_back(member);
-    all.members.push_back(std::move(member));
+    by_rank[rank_of(split, instance.version)].push_back(std::move(member));
   }
-  found.parts.push_back(std::move(all));
   found.parts = usable(std::move(found.parts));
-  if (found.parts.size() == 1) found.parts.front().is_reserve = false;
+  if (found.parts.empty() && !by_rank.empty())
+    found.parts = usable({Part{.index = split.size(), .members = std::move(by_rank.begin()->second)}});
   return found;
 }
 

@@ -25,11 +25,9 @@ struct Part {
   std::size_t index = 0;  ///< in the split
   std::uint32_t weight = 1;
   std::vector<Member> members = {};
-  /// It has the instances without a share, and is the last part. It gets only the calls that no other part can take.
-  bool is_reserve = false;
 };
 
-std::size_t members_with_a_share(const std::vector<Part>& parts);
+std::size_t count_members(const std::vector<Part>& parts);
 
 struct Destination {
   bool tls = true;

@@ -131,7 +131,7 @@ namespace load_policy {  // ClusterLoadAssignment.Policy
 inline constexpr Field kOverprovisioningFactor = 3;
 }
 namespace locality_endpoints {  // LocalityLbEndpoints
-inline constexpr Field kLocality = 1, kLbEndpoints = 2, kLoadBalancingWeight = 3, kPriority = 5;
+inline constexpr Field kLocality = 1, kLbEndpoints = 2, kLoadBalancingWeight = 3;
 }
 namespace lb_endpoint {  // LbEndpoint
 inline constexpr Field kEndpoint = 1, kLoadBalancingWeight = 4;
@@ -188,13 +188,10 @@ namespace direct_response {  // DirectResponseAction
 inline constexpr Field kStatus = 1, kBody = 2;
 }
 namespace retry_policy {  // RetryPolicy
-inline constexpr Field kRetryOn = 1, kNumRetries = 2, kRetryPriority = 4, kRetryHostPredicate = 5,
-                       kHostSelectionRetryMaxAttempts = 6, kRetriableStatusCodes = 7, kRetriableHeaders = 9;
+inline constexpr Field kRetryOn = 1, kNumRetries = 2, kRetryHostPredicate = 5, kHostSelectionRetryMaxAttempts = 6,
+                       kRetriableStatusCodes = 7, kRetriableHeaders = 9;
 }
 namespace retry_host_predicate {  // RetryPolicy.RetryHostPredicate
-inline constexpr Field kName = 1, kTypedConfig = 3;
-}
-namespace retry_priority {  // RetryPolicy.RetryPriority
 inline constexpr Field kName = 1, kTypedConfig = 3;
 }
 
@@ -273,12 +270,6 @@ inline constexpr Field kFilter = 1, kBody = 3, kHeadersToAdd = 5;
 namespace previous_hosts {  // PreviousHostsPredicate
 inline constexpr char kMessage[] = "envoy.extensions.retry.host.previous_hosts.v3.PreviousHostsPredicate";
 }
-
-// package envoy.extensions.retry.priority.previous_priorities.v3
-namespace previous_priorities {  // PreviousPrioritiesConfig
-inline constexpr char kMessage[] = "envoy.extensions.retry.priority.previous_priorities.v3.PreviousPrioritiesConfig";
-inline constexpr Field kUpdateFrequency = 1;
-}  // namespace previous_priorities
 
 // package envoy.extensions.transport_sockets.tls.v3
 namespace upstream_tls_context {  // UpstreamTlsContext

@@ -40,15 +40,7 @@ Proto forward_grpc_to(std::string_view cluster, std::chrono::milliseconds deadli
                         Proto().duration(max_stream_duration::kMaxStreamDuration, deadline));
 }
 
-/// A call goes to the reserve after it has tried each instance with a share.
-Proto then_reserve(const std::vector<Part>& parts) {
-  const Proto attempts = Proto().number(previous_priorities::kUpdateFrequency, members_with_a_share(parts));
-  return Proto()
-      .text(retry_priority::kName, "envoy.retry_priorities.previous_priorities")
-      .any(retry_priority::kTypedConfig, previous_priorities::kMessage, attempts);
-}
-
-Proto envoy_retries(bool may_repeat, const std::vector<Part>& parts) {
+Proto envoy_retries(bool may_repeat) {
   constexpr std::uint32_t kReconnects = 4;
   constexpr std::uint32_t kChoices = 100;  // the only other instance may have 1 % of the split
   const std::string unreached = "connect-failure,refused-stream,reset-before-request,retriable-headers";
@@ -65,13 +57,12 @@ Proto envoy_retries(bool may_repeat, const std::vector<Part>& parts) {
           .message(retry_policy::kRetriableHeaders,
                    Proto().text(header_matcher::kName, kUnreachedHeader).number(header_matcher::kPresentMatch, true));
   if (may_repeat) made.number(retry_policy::kRetriableStatusCodes, 503);
-  if (!parts.empty() && parts.back().is_reserve) made.message(retry_policy::kRetryPriority, then_reserve(parts));
   return made;
 }
 
-Proto envoy_host(std::string_view cluster, const ServicePolicy& policy, const std::vector<Part>& parts) {
+Proto envoy_host(std::string_view cluster, const ServicePolicy& policy) {
   Proto host = any_host()
-                   .message(virtual_host::kRetryPolicy, envoy_retries(policy.retry, parts))
+                   .message(virtual_host::kRetryPolicy, envoy_retries(policy.retry))
                    .text(virtual_host::kResponseHeadersToRemove, kUnreachedHeader);
   if (policy.deadline != kNoTimeLimit)
     host.message(virtual_host::kRoutes,
@@ -118,8 +109,7 @@ Proto grpc_routes(std::string_view service, const Destination& destination, cons
 
 Proto envoy_routes(std::string_view service, const Destination& destination) {
   if (!destination.refusal.empty()) return routes_of(routes_name(service), refusing_host(destination.refusal));
-  return routes_of(routes_name(service), envoy_host(cluster_name(service, destination.tls), destination.policy,
-                                                    destination.tls ? destination.mesh : destination.plain));
+  return routes_of(routes_name(service), envoy_host(cluster_name(service, destination.tls), destination.policy));
 }
 
 Proto admit_only(const std::vector<MeshCaller>& callers) {

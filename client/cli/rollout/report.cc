@@ -55,7 +55,7 @@ std::string result_of_passing(const std::string& version, std::uint32_t percent,
 std::string result_of_going_back(const std::string& version, const SplitRow& row) {
   if (count_old({.version = version, .before = row.split()}, row.instances()) != 0)
     return version + " gets no calls any more.";
-  return version + " has the weight 0. No instance with a weight is up, so all that are up get calls meanwhile.";
+  return version + " has the weight 0. No instance with a weight is up, so it gets calls unless another version is up.";
 }
 
 void Report::print(const Event& event) const { session.print(is_json ? event_json(*this, event) : event_text(event)); }

@@ -55,6 +55,9 @@ RolloutState first_state(const std::string& version, const std::vector<RoutePart
   const std::vector<PartCount> counts = count_by_part(version, split, instances);
   for (std::size_t nth = 0; nth < split.size(); ++nth)
     if (counts[nth].registered != 0) parts.push_back(split[nth]);
+  // Rejected versions stay in front of those that this rollout retires, so rank_of() puts them last.
+  for (auto front = parts.begin(), part = front; part != parts.end(); ++part)
+    if (part->weight == 0 && check_one_version(part->versions)) std::rotate(front++, part, part + 1);
   if (parts.empty() || parts.back().versions != "*") parts.push_back({"*", 0});
   // A plain deployment has replaced the versions of a split that nobody cleared.
   if (std::ranges::all_of(parts, [](const RoutePart& part) { return part.weight == 0; })) parts.back().weight = 100;

@@ -79,21 +79,25 @@ const Balancer::Candidates& Balancer::candidates_for(const PickOptions& options)
 
 Balancer::Candidates Balancer::find_candidates(const PickOptions& options) const {
   Candidates found;
-  found.by_part.resize(split_.size());
-  found.empty_parts.set();
+  std::size_t lowest = SIZE_MAX;
   for (const auto& [key, member] : members_) {
     const Instance& instance = member->instance;
     const Endpoint* const endpoint = endpoint_of(instance, options);
-    const auto is_it = [&](const Endpoint& one) { return one.port == endpoint->port && one.host == endpoint->host; };
-    if (instance.state != InstanceState::up || endpoint == nullptr ||
-        !has_version(options.versions, instance.version) || std::ranges::any_of(options.except, is_it))
+    if (instance.state != InstanceState::up || endpoint == nullptr || !has_version(options.versions, instance.version))
       continue;
-    found.all.push_back(member);
-    if (const auto part = part_of(split_, instance.version)) {
+    const std::size_t rank = rank_of(split_, instance.version);
+    if (rank > lowest) continue;
+    if (std::exchange(lowest, rank) != rank) found.all.clear();
+    const auto is_it = [&](const Endpoint& one) { return one.port == endpoint->port && one.host == endpoint->host; };
+    if (std::ranges::none_of(options.except, is_it)) found.all.push_back(member);
+  }
+  found.by_part.resize(split_.size());
+  found.empty_parts.set();
+  for (const MemberPtr& member : found.all)
+    if (const auto part = part_of(split_, member->instance.version)) {
       found.by_part[*part].push_back(member);
       found.empty_parts.reset(*part);
     }
-  }
   return found;
 }
 
@@ -148,9 +152,10 @@ void Balancer::finish(Member& member, std::optional<bool> succeeded, Nanos took,
 }
 
 void Balancer::eject(Member& member, SteadyTime now) {
+  const std::size_t rank = rank_of(split_, member.instance.version);
   std::size_t up = 0, ejected = 0;
   for (const auto& [key, one] : members_)
-    if (one->instance.state == InstanceState::up) {
+    if (one->instance.state == InstanceState::up && rank_of(split_, one->instance.version) == rank) {
       ++up;
       ejected += one->ejected_until > now ? 1 : 0;
     }

@@ -1,12 +1,13 @@
 // Chooses an instance of one service for each call. Pure: the caller passes the time.
 //
 // 1. The candidates are the instances that are up, have the endpoint, and have a version in the range.
-//    The call may exclude some. The service's policy may choose the endpoint (protocol/platform/mesh_choice.h).
+//    Only the lowest rank_of() stays, and the call may then exclude some.
+//    The service's policy may choose the endpoint (protocol/platform/mesh_choice.h).
 // 2. The service's split chooses a part of them (protocol/platform/route_choice.h).
 // 3. Two candidates are drawn at random. The cost of each is `latency x (calls under way + 1) / weight`, and its chance
 //    is the other's share of both costs. So a slow instance gets few calls, and these show when it has recovered.
 // 4. Five failures in a row eject an instance for 10 seconds. The time doubles with each ejection, up to 5 minutes. At
-//    most a third of the instances that are up is ejected. A part whose instances are all ejected counts as empty.
+//    most a third of the instances of one rank is ejected. A part whose instances are all ejected counts as empty.
 //
 // Owner: Service::Impl, under its lock.
 #pragma once

@@ -22,7 +22,7 @@ class XdsParts : public testing::Test {
     left_out_ = found.left_out;
     std::string text;
     for (const Part& part : found.parts) {
-      text += part.is_reserve ? "reserve" : std::to_string(part.weight);
+      text += std::to_string(part.weight);
       for (const Member& member : part.members)
         text += fmt::format(" {}/{}", fmt::join(member.addresses, ","), member.port);
       text += ';';
@@ -44,11 +44,11 @@ TEST_F(XdsParts, APartWithoutInstancesOrWithoutAWeightHasNoShare) {
   service_.split = {{"3", 50}, {"2", 10}, {"*", 40}};
   EXPECT_EQ(parts(), "10 ::2/443;40 ::1/443;");
   service_.split = {{"2", 0}, {"*", 40}};
-  EXPECT_EQ(parts(), "40 ::1/443;reserve ::2/443;");
+  EXPECT_EQ(parts(), "40 ::1/443;");
   service_.split = {{"2", 5}};
-  EXPECT_EQ(parts(), "5 ::2/443;reserve ::1/443;");
+  EXPECT_EQ(parts(), "5 ::2/443;");
   service_.split = {{"3", 100}, {"2", 0}};
-  EXPECT_EQ(parts(), "1 ::1/443 ::2/443;");
+  EXPECT_EQ(parts(), "1 ::1/443;") << "the rejected version comes last";
 }
 
 TEST_F(XdsParts, ThePolicyChoosesTheEndpoints) {

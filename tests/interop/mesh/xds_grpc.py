@@ -76,11 +76,9 @@ class GrpcLibraries(AllParties):
         traffic.check("off and on", began)
         traffic.stop()
 
-    def test_instances_without_a_share_get_only_the_calls_that_no_other_can_take(self):
+    def test_instances_without_a_share_get_calls_only_while_no_other_is_up(self):
         self.add_users()
         old, new = (self.start_servers(f"--version {version}")[0] for version in (1, 2))
-        for port in self.free_port(), self.free_port():  # nothing listens there
-            self.local(f"service register grpcio --version 2 --address 127.0.0.1:{port} --endpoint mesh={port}")
         self.local("service route grpcio --split 2=100")
         traffic, began = Traffic(self), time.monotonic()
         for pair, channel in self.start_callers().items():
@@ -89,5 +87,5 @@ class GrpcLibraries(AllParties):
         for flag, serving in ("", old), ("--undo", new):
             self.local(f"service drain grpcio {new.id} {flag}")
             traffic.settles(lambda call: call.instance == serving.id, f"{serving.id} gets the calls")
-        traffic.check("the reserve", began)
+        traffic.check("the stand-in", began)
         traffic.stop()

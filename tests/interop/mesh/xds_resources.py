@@ -137,8 +137,7 @@ class QuickResources(GrpcTest):
         self.register(1)
         self.register(2)
         self.local("service route pay --split 2=100")
-        self.has(peer.get(ROUTES, "outbound/pay", lambda routes: each(routes, "retry_priority")), update_frequency=1)
-        self.has(peer.get(ENDPOINTS, "mesh/pay")["endpoints"][-1], priority=1, port_value=201)
+        self.has(peer.get(ENDPOINTS, "mesh/pay", lambda told: each(told, "port_value") == [202]), sub_zone="part-0")
 
     def test_grpc(self):
         self.user("shop --serve shop --call pay")

@@ -34,6 +34,7 @@ const TITLES: Record<string, string> = {
   queue_topic_recreated: "queues do not read a topic that was created again",
   service_without_instances: "services have no instance that is up",
   policy_without_instances: "services have no instance that fits their policy",
+  split_without_instances: "services have no instance with a weight",
   instances_outside_mesh: "services have instances outside the mesh",
   mesh_off: "services have turned their mesh off",
   rollout_abandoned: "rollouts have stopped",

@@ -17,7 +17,6 @@ from google.protobuf import any_pb2, descriptor_pool, json_format, message, mess
 
 for extension in ["filters.http.rbac.v3.rbac", "filters.http.router.v3.router", "filters.network.http_connection_manager.v3.http_connection_manager",
                   "resource_monitors.downstream_connections.v3.downstream_connections", "retry.host.previous_hosts.v3.previous_hosts",
-                  "retry.priority.previous_priorities.v3.previous_priorities_config",
                   "transport_sockets.tls.v3.tls", "upstreams.http.v3.http_protocol_options"]:
     importlib.import_module(f"envoy.extensions.{extension}_pb2")
 
