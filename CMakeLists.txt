@@ -51,6 +51,7 @@ if(SLUICE_BROKER)
   add_subdirectory(protocol/peer)
   add_subdirectory(protocol/transport/web)
   add_subdirectory(protocol/transport/process)
+  add_subdirectory(protocol/gateway)
   foreach(folder core core/console raft group shard service service/search service/console connection kafka native peer http
       http/api dns console app)
     add_subdirectory(broker/${folder})

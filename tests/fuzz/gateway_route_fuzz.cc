@@ -7,11 +7,11 @@
 #include "client/gateway/base/duration.h"
 #include "client/gateway/base/json_text.h"
 #include "client/gateway/definitions/figures.h"
-#include "client/gateway/definitions/webhook.h"
 #include "client/gateway/logins/logins.h"
 #include "client/gateway/routing/route_table.h"
 #include "client/gateway/streams/event_text.h"
 #include "protocol/base/words.h"
+#include "protocol/gateway/webhook.h"
 #include "protocol/transport/web/url.h"
 
 namespace {

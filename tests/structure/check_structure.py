@@ -22,6 +22,7 @@ ORDER = [
     ["protocol/peer"],
     ["protocol/transport/net"],
     ["protocol/transport/web", "protocol/transport/process"],
+    ["protocol/gateway"],
     ["storage/io"],
     ["storage/journal", "storage/log", "storage/sim"],
     ["broker/core"],
@@ -56,7 +57,7 @@ PART_LEVEL = {f"{folder}/{part}": level for folder, order in PARTS.items() for l
 ALONE = {"raft.h": "broker/raft", "asio.hpp": "protocol/transport/net", "asio/": "protocol/transport/net", "liburing.h": "storage/io",
          "openssl/ssl.h": "protocol/transport/net",
          "CLI/": ("broker/app", "client/gateway", "client/cli"), "cjose/": "protocol/sasl",
-         "nlohmann/": ("protocol/sasl", "broker/core", "broker/app", "broker/http", "client/images", "client/gateway", "client/agent", "client/cli"),
+         "nlohmann/": ("protocol/sasl", "protocol/gateway", "broker/core", "broker/app", "broker/http", "client/images", "client/gateway", "client/agent", "client/cli"),
          "toml++/": "broker/app",
          "prometheus/": ("broker/http", "client/gateway"), "re2/": ("broker/core", "broker/service", "broker/http"),
          "simdjson.h": ("broker/core", "client/agent", "client/cli"), "llhttp.h": "protocol/transport/web", "uriparser/": "protocol/transport/web", "nghttp2/": ("protocol/transport/web", "broker/http"),
@@ -71,9 +72,9 @@ SEES = {
     "client/core/": (*PLAIN, "protocol/native/", "protocol/transport/net/"),
     "client/images/": PLAIN,
     "client/telemetry/": PLAIN,
-    "client/gateway/": (*PLAIN, "protocol/sasl/", "protocol/transport/", "broker/core/access/", "client/images/", "client/telemetry/"),
+    "client/gateway/": (*PLAIN, "protocol/sasl/", "protocol/gateway/", "protocol/transport/", "broker/core/access/", "client/images/", "client/telemetry/"),
     "client/agent/": (*PLAIN, "protocol/native/connection_line.h", "protocol/transport/net/", "protocol/transport/web/", "client/telemetry/"),
-    "client/cli/": (*PLAIN, "protocol/sasl/", "protocol/native/connection_line.h", "broker/core/", "client/images/", "client/telemetry/",
+    "client/cli/": (*PLAIN, "protocol/sasl/", "protocol/gateway/", "protocol/native/connection_line.h", "broker/core/", "client/images/", "client/telemetry/",
                     "client/gateway/definitions/", "client/agent/"),
 }
 # The gateway and the command line may share pure rules of broker/core, but no more headers than this.

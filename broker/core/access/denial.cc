@@ -4,13 +4,13 @@
 
 #include <algorithm>
 
-#include "broker/core/access/image_rights.h"
 #include "broker/core/access/issuer_rows.h"
 #include "broker/core/access/row_rights.h"
 #include "broker/core/registry/instance.h"
 #include "protocol/base/shell_word.h"
 #include "protocol/base/utf8.h"
 #include "protocol/platform/bucket_names.h"
+#include "protocol/platform/image_rights.h"
 
 namespace sluice::broker {
 namespace {

@@ -7,8 +7,8 @@
 #include "client/cli/base/own_rights.h"
 #include "client/cli/gateway/gateway_set.h"
 #include "client/cli/verbs.h"
-#include "client/gateway/definitions/names.h"
 #include "protocol/base/topic_pattern.h"
+#include "protocol/gateway/names.h"
 
 namespace sluice::cli::applying {
 namespace {

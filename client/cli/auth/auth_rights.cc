@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "broker/core/access/image_rights.h"
 #include "broker/core/access/issuer_rows.h"
 #include "client/cli/base/errors.h"
 #include "client/cli/base/terminal.h"
@@ -12,6 +11,7 @@
 #include "protocol/base/shell_word.h"
 #include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/image_rights.h"
 
 namespace sluice::cli {
 namespace {

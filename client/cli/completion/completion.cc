@@ -12,9 +12,9 @@
 #include "client/cli/completion/complete.h"
 #include "client/cli/images/stored_names.h"
 #include "client/cli/verbs.h"
-#include "client/gateway/definitions/names.h"
 #include "protocol/base/patience.h"
 #include "protocol/base/shell_word.h"
+#include "protocol/gateway/names.h"
 
 namespace sluice::cli {
 namespace {

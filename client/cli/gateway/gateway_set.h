@@ -9,9 +9,9 @@
 #include <map>
 
 #include "client/cli/base/session.h"
-#include "client/gateway/definitions/names.h"
-#include "client/gateway/definitions/route.h"
-#include "client/gateway/definitions/webhook.h"
+#include "protocol/gateway/names.h"
+#include "protocol/gateway/route.h"
+#include "protocol/gateway/webhook.h"
 
 namespace sluice::cli {
 

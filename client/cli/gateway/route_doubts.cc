@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "client/gateway/definitions/key_template.h"
+#include "protocol/gateway/key_template.h"
 
 namespace sluice::cli {
 namespace {

@@ -7,7 +7,7 @@
 #include <map>
 
 #include "client/cli/base/command.h"
-#include "client/gateway/definitions/route.h"
+#include "protocol/gateway/route.h"
 
 namespace sluice::cli {
 

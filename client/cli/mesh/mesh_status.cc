@@ -11,7 +11,7 @@
 #include "client/cli/mesh/mesh_ca.h"
 #include "client/cli/services/policy.h"
 #include "client/cli/services/service.h"
-#include "client/gateway/definitions/names.h"
+#include "protocol/gateway/names.h"
 
 namespace sluice::cli {
 namespace {

@@ -5,7 +5,7 @@
 #include <sstream>
 
 #include "client/cli/base/errors.h"
-#include "client/gateway/definitions/names.h"
+#include "protocol/gateway/names.h"
 
 namespace sluice::cli::applying {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "client/gateway/definitions/names.h"
 #include "client/telemetry/topics.h"
+#include "protocol/gateway/names.h"
 
 namespace sluice::cli::rollout {
 namespace {

@@ -8,9 +8,9 @@
 #include <cstdio>
 #include <cstring>
 
-#include "client/gateway/definitions/names.h"
 #include "protocol/base/base64.h"
 #include "protocol/base/saved_text.h"
+#include "protocol/gateway/names.h"
 #include "protocol/transport/net/tls.h"
 
 namespace sluice::gateway::alerts {

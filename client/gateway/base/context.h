@@ -11,10 +11,10 @@
 #include <vector>
 
 #include "client/gateway/base/problems.h"
-#include "client/gateway/definitions/names.h"
 #include "protocol/base/deadline.h"
 #include "protocol/base/lifetime.h"
 #include "protocol/base/random.h"
+#include "protocol/gateway/names.h"
 #include "protocol/transport/web/ip_address.h"
 #include "protocol/transport/web/network.h"
 

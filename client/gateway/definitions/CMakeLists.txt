@@ -1,2 +1,2 @@
 # The forms that the gateway shares with `sluice gateway`.
-sluice_library(sluice_gateway_definitions PCH json DEPENDS sluice_platform sluice_web_text nlohmann_json::nlohmann_json)
+sluice_library(sluice_gateway_definitions PCH json DEPENDS sluice_routes nlohmann_json::nlohmann_json)

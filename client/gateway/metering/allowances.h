@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "client/gateway/definitions/allowance.h"
 #include "client/gateway/logins/caller.h"
 #include "protocol/base/hash.h"
+#include "protocol/gateway/allowance.h"
 
 namespace sluice::gateway {
 

@@ -3,8 +3,8 @@
 #include <fmt/core.h>
 
 #include "broker/core/access/denial.h"
-#include "broker/core/access/image_rights.h"
 #include "client/gateway/targets/held_body.h"
+#include "protocol/platform/image_rights.h"
 #include "protocol/transport/web/url.h"
 
 namespace sluice::gateway::registry {

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <charconv>
 
-#include "client/gateway/definitions/names.h"
 #include "protocol/base/base64.h"
 #include "protocol/base/utf8.h"
+#include "protocol/gateway/names.h"
 #include "protocol/transport/web/fields.h"
 
 namespace sluice::gateway {

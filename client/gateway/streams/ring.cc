@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "client/gateway/definitions/names.h"
+#include "protocol/gateway/names.h"
 
 namespace sluice::gateway {
 namespace {

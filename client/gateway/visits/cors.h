@@ -5,7 +5,7 @@
 #include <optional>
 #include <string_view>
 
-#include "client/gateway/definitions/route.h"
+#include "protocol/gateway/route.h"
 #include "protocol/transport/web/head.h"
 
 namespace sluice::gateway {

@@ -5,10 +5,10 @@
 #include <memory>
 #include <string>
 
-#include "client/gateway/definitions/key_template.h"
-#include "client/gateway/definitions/route.h"
 #include "client/gateway/metering/allowances.h"
 #include "client/gateway/visits/route_counts.h"
+#include "protocol/gateway/key_template.h"
+#include "protocol/gateway/route.h"
 
 namespace sluice::gateway {
 

@@ -3,8 +3,8 @@
 // Thread safety: the loop's thread. Owner: a Sender.
 #pragma once
 
-#include "client/gateway/definitions/webhook.h"
 #include "client/gateway/webhooks/outlet.h"
+#include "protocol/gateway/webhook.h"
 
 namespace sluice::gateway {
 

@@ -4,9 +4,9 @@
 #include <gtest/gtest.h>
 
 #include "broker/core/access/denial.h"
-#include "broker/core/access/image_rights.h"
 #include "broker/core/tables/table_feed.h"
 #include "broker/core/tables/tables.h"
+#include "protocol/platform/image_rights.h"
 
 namespace sluice::broker {
 namespace {

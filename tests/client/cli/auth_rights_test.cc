@@ -4,10 +4,10 @@
 #include <gtest/gtest.h>
 
 #include "broker/core/access/access.h"
-#include "broker/core/access/image_rights.h"
 #include "broker/core/tables/config_layers.h"
 #include "client/cli/auth/auth_handout.h"
 #include "client/cli/base/broker_choice.h"
+#include "protocol/platform/image_rights.h"
 
 namespace sluice::cli {
 namespace {

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "client/cli/apply/plan.h"
-#include "client/gateway/definitions/names.h"
+#include "protocol/gateway/names.h"
 
 namespace sluice::cli::applying {
 

@@ -4,8 +4,8 @@
 
 #include <functional>
 
-#include "client/gateway/definitions/route.h"
-#include "client/gateway/definitions/webhook.h"
+#include "protocol/gateway/route.h"
+#include "protocol/gateway/webhook.h"
 #include "protocol/transport/web/client.h"
 #include "protocol/transport/web/fetch.h"
 #include "tests/sim/client/gateway/gateway_machine.h"

@@ -1,8 +1,8 @@
-#include "client/gateway/definitions/webhook.h"
+#include "protocol/gateway/webhook.h"
 
-#include "client/gateway/definitions/json_form.h"
-#include "client/gateway/definitions/names.h"
 #include "protocol/base/utf8.h"
+#include "protocol/gateway/json_form.h"
+#include "protocol/gateway/names.h"
 #include "protocol/transport/web/url.h"
 
 namespace sluice::gateway {

@@ -3,12 +3,12 @@
 
 #include <set>
 
-#include "client/gateway/definitions/allowance.h"
-#include "client/gateway/definitions/key_template.h"
-#include "client/gateway/definitions/names.h"
-#include "client/gateway/definitions/route.h"
 #include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
+#include "protocol/gateway/allowance.h"
+#include "protocol/gateway/key_template.h"
+#include "protocol/gateway/names.h"
+#include "protocol/gateway/route.h"
 #include "protocol/transport/web/url.h"
 
 namespace sluice::gateway {

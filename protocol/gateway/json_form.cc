@@ -1,4 +1,4 @@
-#include "client/gateway/definitions/json_form.h"
+#include "protocol/gateway/json_form.h"
 
 #include <fmt/core.h>
 
@@ -6,7 +6,7 @@
 #include <optional>
 #include <set>
 
-#include "client/gateway/definitions/names.h"
+#include "protocol/gateway/names.h"
 
 namespace sluice::gateway {
 namespace {

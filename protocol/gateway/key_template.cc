@@ -1,7 +1,7 @@
-#include "client/gateway/definitions/key_template.h"
+#include "protocol/gateway/key_template.h"
 
-#include "client/gateway/definitions/names.h"
 #include "protocol/base/utf8.h"
+#include "protocol/gateway/names.h"
 
 namespace sluice::gateway {
 

@@ -1,12 +1,12 @@
-#include "client/gateway/definitions/allowance.h"
+#include "protocol/gateway/allowance.h"
 
 #include <fmt/core.h>
 
 #include <charconv>
 
-#include "client/gateway/definitions/names.h"
 #include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
+#include "protocol/gateway/names.h"
 #include "protocol/transport/web/fields.h"
 
 namespace sluice::gateway {

@@ -1,4 +1,4 @@
-#include "client/gateway/definitions/names.h"
+#include "protocol/gateway/names.h"
 
 #include <fmt/core.h>
 

@@ -1,7 +1,7 @@
-#include "client/gateway/definitions/route.h"
+#include "protocol/gateway/route.h"
 
-#include "client/gateway/definitions/json_form.h"
 #include "protocol/base/words.h"
+#include "protocol/gateway/json_form.h"
 #include "protocol/transport/web/url.h"
 
 namespace sluice::gateway {

@@ -1,7 +1,7 @@
 // Reads and writes a struct as a flat JSON object, from one list of its members.
 //
 // Invariants: reading refuses a member that is unknown, comes twice or has another type. Such a member may be a restriction.
-// Writing leaves out members that are empty, false or 0. Pure. Owner: client/gateway/definitions.
+// Writing leaves out members that are empty, false or 0. Pure. Owner: protocol/gateway.
 #pragma once
 
 #include <cstdint>
