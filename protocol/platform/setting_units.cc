@@ -24,31 +24,51 @@ constexpr SettingUnit kTimeUnits[] = {
 constexpr SettingUnit kSizeUnits[] = {{"b", 1},    {"kib", 0x1p10}, {"mib", 0x1p20}, {"gib", 0x1p30}, {"tib", 0x1p40},
                                       {"kb", 1e3}, {"mb", 1e6},     {"gb", 1e9},     {"tb", 1e12}};
 
-}  // namespace
+constexpr std::string_view kUnitDigits = "0123456789";
+constexpr std::uint64_t kMostExact = std::uint64_t{1} << 53;  ///< in a double, and so in JSON
 
-std::optional<std::string> without_units(std::string_view name, std::string_view value) {
-  constexpr std::string_view kDigits = "0123456789";
-  constexpr double kMostExact = 0x1p53;
-  std::span<const SettingUnit> units;
-  if (name.ends_with(".ms")) units = kTimeUnits;
-  if (name.ends_with(".bytes")) units = kSizeUnits;
-  std::string_view rest = trim_saved_text(value);
-  if (units.empty() || rest.find_first_of(kDigits) != 0 || rest.find_first_not_of(kDigits) == std::string_view::npos)
-    return std::string(value);
+/// Adds up the parts of `1h30m`. Each needs its unit.
+std::optional<std::uint64_t> sum_of_parts(std::string_view text, std::span<const SettingUnit> units) {
+  std::string_view rest = trim_saved_text(text);
+  if (rest.find_first_of("0123456789.") != 0) return std::nullopt;
   double sum = 0;
   while (!rest.empty()) {
     double count = 0;
     const auto read = std::from_chars(rest.data(), rest.data() + rest.size(), count, std::chars_format::fixed);
     rest.remove_prefix(static_cast<std::size_t>(read.ptr - rest.data()));
-    const std::string_view behind = rest.substr(0, rest.find_first_of(kDigits)), word = trim_saved_text(behind);
+    const std::string_view behind = rest.substr(0, rest.find_first_of(kUnitDigits)), word = trim_saved_text(behind);
     const auto unit = std::ranges::find_if(units, [&](const SettingUnit& one) { return same_word(one.name, word); });
     // `3M` may mean months. As minutes, it would delete records.
     if (read.ec != std::errc() || unit == units.end() || word == "M") return std::nullopt;
     sum += count * unit->factor;
     rest.remove_prefix(behind.size());
   }
-  if (sum > kMostExact) return std::nullopt;
-  return std::to_string(std::llround(sum));
+  if (sum >= 0x1p64) return std::nullopt;
+  return static_cast<std::uint64_t>(std::round(sum));
+}
+
+}  // namespace
+
+std::optional<std::uint64_t> parse_size_bytes(std::string_view text) {
+  std::uint64_t bytes = 0;
+  const auto read = std::from_chars(text.data(), text.data() + text.size(), bytes);
+  if (read.ec == std::errc() && read.ptr == text.data() + text.size()) return bytes;
+  return sum_of_parts(text, kSizeUnits);
+}
+
+std::optional<std::int64_t> parse_duration_ms(std::string_view text) {
+  const auto ms = sum_of_parts(text, kTimeUnits);
+  if (!ms || *ms > kMostExact) return std::nullopt;
+  return static_cast<std::int64_t>(*ms);
+}
+
+std::optional<std::string> without_units(std::string_view name, std::string_view value) {
+  const std::string_view text = trim_saved_text(value);
+  const bool has_units = text.find_first_of(kUnitDigits) == 0 && text.find_first_not_of(kUnitDigits) != text.npos;
+  if (!has_units || (!name.ends_with(".ms") && !name.ends_with(".bytes"))) return std::string(value);
+  const auto sum = name.ends_with(".ms") ? sum_of_parts(text, kTimeUnits) : sum_of_parts(text, kSizeUnits);
+  if (!sum || *sum > kMostExact) return std::nullopt;
+  return std::to_string(*sum);
 }
 
 std::string wrong_units_text(std::string_view name, std::string_view value) {

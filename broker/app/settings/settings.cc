@@ -4,7 +4,6 @@
 #include <toml++/toml.h>
 
 #include <algorithm>
-#include <array>
 #include <cctype>
 #include <charconv>
 #include <filesystem>
@@ -19,6 +18,7 @@
 #include "protocol/base/log_level.h"
 #include "protocol/base/words.h"
 #include "protocol/platform/label.h"
+#include "protocol/platform/setting_units.h"
 #include "protocol/transport/net/address.h"
 #include "protocol/transport/net/certificates.h"
 
@@ -29,16 +29,9 @@ Error wrong(std::string_view name, std::string_view value, std::string_view allo
   return {Errc::config, fmt::format("setting {} = '{}' is wrong: {}", name, value, allowed)};
 }
 
-std::optional<std::uint64_t> parse_size(std::string_view text) {
-  std::uint64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc{}) return std::nullopt;
-  const std::string_view unit(end, static_cast<std::size_t>(text.data() + text.size() - end));
-  constexpr std::array<std::pair<std::string_view, int>, 5> kUnits{
-      {{"", 0}, {"KiB", 10}, {"MiB", 20}, {"GiB", 30}, {"TiB", 40}}};
-  for (const auto& [name, shift] : kUnits)
-    if (unit == name && value <= std::numeric_limits<std::uint64_t>::max() >> shift) return value << shift;
-  return std::nullopt;
+std::optional<std::uint64_t> number_of_setting(std::string_view name, std::string_view value) {
+  if (const auto ms = parse_duration_ms(value); ms && name.ends_with("_ms")) return static_cast<std::uint64_t>(*ms);
+  return parse_size_bytes(value);
 }
 
 using Set = std::function<Result<void>(Settings&, std::string_view name, std::string_view value)>;
@@ -98,7 +91,7 @@ Accessor flag(bool Settings::* field) {
 template <class T>
 Accessor number(T Settings::* field, std::uint64_t least, std::uint64_t most) {
   return {[=](Settings& s, std::string_view name, std::string_view value) -> Result<void> {
-            const auto parsed = parse_size(value);
+            const auto parsed = number_of_setting(name, value);
             if (!parsed || *parsed < least || *parsed > most)
               return fail(
                   wrong(name, value,

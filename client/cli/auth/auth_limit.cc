@@ -3,8 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
-#include <cmath>
 #include <memory>
 #include <nlohmann/json.hpp>
 
@@ -13,6 +11,7 @@
 #include "client/cli/base/values.h"
 #include "client/cli/owners/hand_changes.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/setting_units.h"
 
 namespace sluice::cli {
 namespace {
@@ -105,18 +104,14 @@ int limit_user(Session& session, const LimitOptions& given) {
 }  // namespace
 
 bool parse_rate(std::string_view text, std::optional<double>& rate) {
-  constexpr std::pair<std::string_view, double> kUnits[] = {
-      {"", 1}, {"b", 1}, {"kib", 0x1p10}, {"mib", 0x1p20}, {"gib", 0x1p30}, {"kb", 1e3}, {"mb", 1e6}, {"gb", 1e9}};
   rate.reset();
   if (same_word(text, "none")) return true;
   if (text.ends_with("/s")) text.remove_suffix(2);
-  double number = 0;
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), number, std::chars_format::fixed);
-  std::string_view unit = text.substr(static_cast<std::size_t>(read.ptr - text.data()));
-  if (unit.starts_with(' ')) unit.remove_prefix(1);
-  const auto* const found = std::ranges::find_if(kUnits, [&](const auto& one) { return same_word(one.first, unit); });
-  if (read.ec != std::errc() || found == std::end(kUnits)) return false;
-  rate = std::round(number * found->second);
+  auto bytes = parse_size_bytes(text);
+  if (!bytes && text.find_first_not_of("0123456789. ") == text.npos)
+    bytes = parse_size_bytes(std::string(text) + "B");  // Kafka's tools show a quota as 1024.0
+  if (!bytes) return false;
+  rate = static_cast<double>(*bytes);
   return *rate >= 1 && *rate <= kMostRate;
 }
 

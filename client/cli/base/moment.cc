@@ -9,6 +9,7 @@
 
 #include "client/cli/base/errors.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/setting_units.h"
 
 namespace sluice::cli {
 namespace {
@@ -131,26 +132,8 @@ Result<std::int64_t> rfc3339(std::string_view text) {
 }  // namespace
 
 Result<std::int64_t> parse_duration(std::string_view text) {
-  constexpr std::pair<std::string_view, std::int64_t> kUnits[] = {
-      {"ms", 1}, {"s", 1'000}, {"m", 60'000}, {"h", 3'600'000}, {"d", kDayMs}};
-  const auto fail = [&] {
-    return invalid_argument(fmt::format("'{}' is no duration: write 250ms, 90s, 5m, 1h30m or 2d", text));
-  };
-  std::int64_t sum = 0;
-  std::string_view rest = text;
-  if (rest.empty()) return fail();
-  while (!rest.empty()) {
-    const std::size_t end = std::min(rest.find_first_not_of("0123456789"), rest.size());
-    const auto count = number(rest.substr(0, end));
-    rest.remove_prefix(end);
-    const std::string_view unit = rest.substr(0, std::min(rest.find_first_of("0123456789"), rest.size()));
-    const auto* found = std::ranges::find(kUnits, unit, [](const auto& one) { return one.first; });
-    if (!count || found == std::end(kUnits) || *count > kMost / found->second) return fail();
-    sum += *count * found->second;
-    if (sum > kMost) return fail();
-    rest.remove_prefix(unit.size());
-  }
-  return sum;
+  if (const auto ms = parse_duration_ms(text); ms && *ms <= kMost) return *ms;
+  return invalid_argument(fmt::format("'{}' is no duration: write 250ms, 90s, 5m, 1h30m or 2d", text));
 }
 
 Result<std::int64_t> parse_moment(std::string_view text, std::int64_t now_ms) {

@@ -418,9 +418,13 @@ TEST(SettingsSet, SizesTakeUnits) {
   EXPECT_EQ(capacity("3GiB"), 3 * kGiB);
   EXPECT_EQ(capacity("1024GiB"), kTiB);
   EXPECT_EQ(capacity("4194305"), 4 * kMiB + 1);
+  EXPECT_EQ(capacity("1GB"), 1'000'000'000U);
+  EXPECT_EQ(capacity("4.5 mib"), 9 * kMiB / 2);
+  ASSERT_TRUE(set_setting(settings, "log.producer_expiry_ms", "1w"));
+  EXPECT_EQ(fields(settings)["log.producer_expiry_ms"], "604800000");
   // 2^34 GiB is 2^64 bytes. The multiplication by the unit must not wrap around to an allowed value.
-  for (const char* value : {"5MB", "5mib", "5M", "5 MiB", "5TiB", "MiB", "5MiBx", "17179869184GiB", "17179869188GiB",
-                            "18014398509481988KiB"})
+  for (const char* value :
+       {"5M", "5s", "5TiB", "MiB", "5MiBx", "17179869184GiB", "17179869188GiB", "18014398509481988KiB"})
     EXPECT_NE(refused("journal.capacity_bytes", value), "(taken)") << value;
 }
 

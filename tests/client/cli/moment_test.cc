@@ -99,6 +99,7 @@ TEST(From, WordsOfOtherTools) {
   for (const char* text : {"latest", "newest"}) EXPECT_EQ(*parse_from(text, kNow), (From{From::At::end, 0})) << text;
   for (const char* text : {"5m", "-5m", "@-5m", "2025-11-24T15:55:00Z"})
     EXPECT_EQ(*parse_since(text, kNow), (From{From::At::time, kNow - 300'000})) << text;
+  EXPECT_EQ(*parse_since("1w", kNow), (From{From::At::time, kNow - 604'800'000}));
   EXPECT_FALSE(parse_since("yesterday", kNow));
 }
 
