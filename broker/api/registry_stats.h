@@ -23,6 +23,8 @@ struct RegistryStats {
   std::size_t unavailable_count = 0;
   std::vector<std::string> refusing = {};  ///< the first services with an instance that refuses a setting
   std::size_t refusing_count = 0;
+  std::vector<std::string> crashing = {};  ///< the first services with an instance in a crash loop
+  std::size_t crashing_count = 0;
   std::array<std::size_t, kCheckKindNames.size()> leases = {};
   std::uint64_t became_suspect = 0, became_down = 0, forgotten = 0, taken_over = 0;
   bool holds = false;                          ///< as LeaseBook::holds()

@@ -269,6 +269,12 @@ struct Finder {
 
   void services() {
     const NodeFacts::Services& registry = node.services;
+    for (const std::string& name : registry.crashing)
+      add(Severity::warning, "service_crash_loop", fmt::format("an instance of '{}' is in a crash loop", name),
+          fmt::format(
+              "`sluice service show {}` names it, and its output has the cause; repair the program or its settings",
+              name),
+          lower_cased(name));
     for (const std::string& name : registry.unavailable)
       add(Severity::warning, "service_without_instances", fmt::format("no instance is up of '{}'", name),
           "`sluice service show NAME` has their checks; `sluice service remove` removes instances that are gone for "
@@ -298,7 +304,8 @@ struct Finder {
                         rollout.service, rollout.version),
             rollout.service);
     for (const MeshedService& service : registry.meshed) meshed_service(service);
-    if (registry.unavailable_count > registry.unavailable.size() || registry.refusing_count > registry.refusing.size())
+    if (registry.unavailable_count > registry.unavailable.size() ||
+        registry.refusing_count > registry.refusing.size() || registry.crashing_count > registry.crashing.size())
       found.push_back(more_services());
     if (registry.are_silent)
       add(Severity::warning, "instances_silent",

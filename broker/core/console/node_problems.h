@@ -56,6 +56,8 @@ struct NodeFacts {
     std::vector<SeenRollout> rollouts = {};
     std::vector<MeshedService> meshed = {};
     std::vector<StandInVersion> stand_ins = {};
+    std::vector<std::string> crashing = {};  ///< the first ones with an instance in a crash loop
+    std::size_t crashing_count = 0;
   };
 
   Nanos uptime{0};

@@ -37,6 +37,7 @@ constexpr std::array kKnownProblems = {
     KnownProblem{"zones_broken", "nodes", false, true},
     KnownProblem{"zones_alike", "nodes", false, true},
     KnownProblem{"zones_unequal", "nodes", false, true},
+    KnownProblem{"service_crash_loop", "services", false, true},
     KnownProblem{"service_without_instances", "services", true, true},
     KnownProblem{"split_without_instances", "services", true, true},
     KnownProblem{"policy_without_instances", "services", true, true},

@@ -8,6 +8,7 @@
 #include "broker/core/registry/networks.h"
 #include "protocol/base/log.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/agent_marks.h"
 #include "protocol/platform/refusal_mark.h"
 
 namespace sluice::broker {
@@ -27,6 +28,13 @@ bool has_instance_form(const Row& row) { return row.key.starts_with(kInstanceKey
 
 std::string first_address(const Instance& instance) {
   return instance.endpoints.empty() ? std::string() : address_bytes(instance.endpoints.front().host);
+}
+
+/// A supervisor that was killed can't take its mark back.
+bool is_in_crash_loop(const Instance& instance) {
+  return instance.meta.contains(kCrashesMeta) && std::ranges::none_of(instance.checks, [](const InstanceCheck& check) {
+           return check.by == CheckKind::connection && check.status == CheckStatus::critical;
+         });
 }
 
 bool refuses_a_setting(const Instance& instance) {
@@ -92,6 +100,7 @@ bool RegistryView::add(const Row& row, const Instance& instance) {
   ++service.by_state[static_cast<std::size_t>(instance.state())];
   if (instance.state() == InstanceState::up) ++service.up_by_version[instance.version];
   if (refuses_a_setting(instance)) ++service.refusing;
+  if (is_in_crash_loop(instance)) ++service.crashing;
   service.census.count(instance.endpoints, instance.state() == InstanceState::up);
   for (const std::string& tag : instance.tags) is_new |= service.tags[tag]++ == 0;
   return is_new;
@@ -112,6 +121,7 @@ bool RegistryView::remove(const Row& row, const Instance& instance) {
   if (instance.state() == InstanceState::up && --service.up_by_version[instance.version] == 0)
     service.up_by_version.erase(instance.version);
   if (refuses_a_setting(instance)) --service.refusing;
+  if (is_in_crash_loop(instance)) --service.crashing;
   service.census.count(instance.endpoints, instance.state() == InstanceState::up, -1);
   bool is_gone = false;
   for (const std::string& tag : instance.tags)

@@ -25,6 +25,7 @@ struct ServiceSummary {
   std::map<std::string, std::uint32_t> tags = {};  ///< the number of instances that have each
   std::uint64_t revision = 0;                      ///< of the last change of an instance or the split
   std::uint32_t refusing = 0;                      ///< the instances that refuse a setting, and are not down
+  std::uint32_t crashing = 0;                      ///< the instances whose supervisor reports a crash loop
   MeshCensus census = {};
   std::map<std::string, std::uint32_t> up_by_version = {};
 };

@@ -481,6 +481,8 @@ RegistryStats RegistryService::stats() const {
       stats.stand_ins.push_back({lower, std::move(*version)});
     if (service.refusing != 0 && ++stats.refusing_count <= RegistryStats::kMostServices)
       stats.refusing.push_back(service.name);
+    if (service.crashing != 0 && ++stats.crashing_count <= RegistryStats::kMostServices)
+      stats.crashing.push_back(service.name);
     if (service.by_state[static_cast<std::size_t>(InstanceState::up)] != 0) continue;
     if (++stats.unavailable_count <= RegistryStats::kMostServices) stats.unavailable.push_back(service.name);
   }

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "client/core/no_handle.h"
+#include "protocol/base/utf8.h"
 #include "protocol/platform/refusal_mark.h"
 
 namespace sluice_discovery {
@@ -90,6 +91,25 @@ void Registration::Impl::wish(native::pb::InstanceState wanted, SteadyTime deadl
   send_next();
 }
 
+void Registration::Impl::set_meta(const std::string& name, const std::string& value) {
+  // A node would refuse a frame above 64 KiB after the next lost connection, and that would end the registration.
+  constexpr std::size_t kMostGrownBytes = 63U << 10;
+  if (ended_ || leaving_) return;
+  if (!value.empty() && frame_.ByteSizeLong() + name.size() + value.size() > kMostGrownBytes)
+    return core->cluster.log(LogLevel::warn,
+                             fmt::format("the instance '{}' has no room for the metadata '{}'", id, name));
+  auto& all = *frame_.mutable_instance()->mutable_meta();
+  for (const auto& kept : std::exchange(all, {}))
+    if (kept.key() != name) *all.Add() = kept;
+  if (!value.empty()) {
+    auto& meta = *all.Add();
+    meta.set_key(name);
+    meta.set_value(value);
+  }
+  has_new_meta_ = true;
+  send_next();
+}
+
 /// Without a connection the registration resumes first, as draining. The node would offer the instance otherwise.
 void Registration::Impl::close(SteadyTime deadline, Done done) {
   if (ended_) return done({});
@@ -136,7 +156,7 @@ void Registration::Impl::attach() {
   frame_.set_resumes(!key.empty());
   frame_.mutable_instance()->set_node(node_in_instance_key(key));
   sent_refusals_.clear();
-  amending_ = false;
+  amending_ = has_new_meta_ = false;
   sent_ = wishes_;
   asking_ = true;
   connection_->send(native::FrameKind::register_instance, id_, frame_);
@@ -173,12 +193,13 @@ void Registration::Impl::ping_later() {
 }
 
 /// The marks have a REGISTER of their own. So the instance stays registered if they make it too large.
-void Registration::Impl::send_refusals() {
+void Registration::Impl::send_meta() {
   std::set<std::string_view> marks;
   for (const auto& [config, own] : core->refused_settings) marks.insert(own.begin(), own.end());
   while (marks.size() > kMostRefusalMarks) marks.erase(marks.begin());
   const std::string text = fmt::to_string(fmt::join(marks, " "));
-  if (std::exchange(sent_refusals_, text) == text) return;
+  if (std::exchange(sent_refusals_, text) == text && !has_new_meta_) return;
+  has_new_meta_ = false;
   native::pb::Register amended = frame_;
   amended.set_resumes(true);
   if (!text.empty()) {
@@ -193,7 +214,7 @@ void Registration::Impl::send_refusals() {
 
 void Registration::Impl::send_next() {
   if (!connection_ || asking_) return;
-  if (!leaving_ && stored_ == wishes_) return send_refusals();
+  if (!leaving_ && stored_ == wishes_) return send_meta();
   asking_ = true;
   const SteadyTime deadline = core->runtime->clock().steady() + kRegistryLimit;
   if (leaving_) {
@@ -239,8 +260,9 @@ void Registration::Impl::take(const native::Frame& frame) {
     const Error why = to_public(error);
     if (why.code == ErrorCode::in_use) return lose(taken_over());
     if (amending_ && !why.retriable) {
-      core->cluster.log(LogLevel::warn,
-                        fmt::format("the instance '{}' can't report its refused settings: {}", id, why.message));
+      core->cluster.log(
+          LogLevel::warn,
+          fmt::format("the instance '{}' can't report its refused settings or new metadata: {}", id, why.message));
       asking_ = false;
       return send_next();
     }
@@ -334,6 +356,21 @@ Pending<void> Registration::up(std::chrono::milliseconds timeout) const {
 }
 Pending<void> Registration::drain(std::chrono::milliseconds timeout) const {
   return post_wish(impl_, native::pb::DRAINING, timeout);
+}
+
+Result<void> Registration::set_meta(std::string name, std::string value) const {
+  constexpr std::size_t kMostTextBytes = 1U << 10;
+  if (!impl_) return kNoRegistration.error();
+  if (name.empty() || std::max(name.size(), value.size()) > kMostTextBytes || !is_printable(name) ||
+      !is_printable(value))
+    return make_error(
+        ErrorCode::invalid_argument,
+        "metadata needs a name; the name and the value are UTF-8 of at most 1 KiB, without control characters");
+  if (impl_->core->runtime->inherited()) return inherited_error();
+  impl_->core->post([self = impl_->shared_from_this(), entry = std::pair(std::move(name), std::move(value))] {
+    self->set_meta(entry.first, entry.second);
+  });
+  return {};
 }
 
 Pending<void> Registration::close(std::chrono::milliseconds timeout) const {

@@ -28,6 +28,7 @@ struct sluice_discovery::Registration::Impl final : sluice::ClusterObserver, std
   void start(sluice::SteadyTime deadline, Done done);
   void cluster_changed() override;
   void wish(sluice::native::pb::InstanceState wanted, sluice::SteadyTime deadline, Done done);
+  void set_meta(const std::string& name, const std::string& value);
   void close(sluice::SteadyTime deadline, Done done);
   /// Ends without a word to the node.
   void abandon();
@@ -57,7 +58,7 @@ struct sluice_discovery::Registration::Impl final : sluice::ClusterObserver, std
   void take(const sluice::native::Frame& frame);
   void take_event(const sluice::native::pb::InstanceEvent& event);
   void take_state(sluice::native::pb::InstanceState told);
-  void send_refusals();
+  void send_meta();
   void ping_later();
   void lose(const Error& why);
   void end(const Error& why);
@@ -67,7 +68,8 @@ struct sluice_discovery::Registration::Impl final : sluice::ClusterObserver, std
   sluice::ConnectionPtr connection_;
   std::uint32_t id_ = 0;
   std::string sent_refusals_;                ///< the marks in the last REGISTER
-  bool amending_ = false;                    ///< that frame has changed only the marks
+  bool amending_ = false;                    ///< that frame has changed only the metadata
+  bool has_new_meta_ = false;                ///< in `frame_`, since the last REGISTER
   std::map<std::uint64_t, Waiter> waiters_;  ///< by the number of their wish; the start is the first one
   std::uint64_t wishes_ = 0, sent_ = 0, stored_ = 0;
   std::vector<Done> closers_;

@@ -183,6 +183,9 @@ class Registration {
   Pending<void> up(std::chrono::milliseconds timeout = {}) const;
   /// The instance gets no new calls, and stays in the list.
   Pending<void> drain(std::chrono::milliseconds timeout = {}) const;
+  /// Changes one entry of the instance's metadata in the background. An empty value removes it.
+  /// Errors: invalid_argument (each text is UTF-8 of at most 1 KiB, without control characters).
+  Result<void> set_meta(std::string name, std::string value) const;
   /// Removes the instance. If the broker can't be reached, the client does that when the broker is back.
   Pending<void> close(std::chrono::milliseconds timeout = {}) const;
   /// The id of the instance.

@@ -114,6 +114,7 @@ TEST(NodeProblems, EachHasItsThreshold) {
       {"policy_without_instances",
        [](NodeFacts& node) { node.services.meshed = {{"pay", MeshSwitch::on, {.up_inside = 1}}}; },
        [](NodeFacts& node) { node.services.meshed = {{"pay", MeshSwitch::off, {.up_inside = 1}}}; }},
+      {"service_crash_loop", as_it_is, [](NodeFacts& node) { node.services.crashing = {"orders"}; }},
       {"settings_refused", as_it_is, [](NodeFacts& node) { node.services.refusing = {"orders"}; }},
       {"log_lines_lost", [](NodeFacts& node) { node.log_dropped_ago = std::chrono::hours(1); },
        [](NodeFacts& node) { node.log_dropped_ago = std::chrono::minutes(59); }},

@@ -32,6 +32,7 @@ const TITLES: Record<string, string> = {
   queue_retention: "queues delay retention",
   queue_stuck: "queues are stuck",
   queue_topic_recreated: "queues do not read a topic that was created again",
+  service_crash_loop: "services are in a crash loop",
   service_without_instances: "services have no instance that is up",
   policy_without_instances: "services have no instance that fits their policy",
   split_without_instances: "services have no instance with a weight",

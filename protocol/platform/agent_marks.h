@@ -1,0 +1,12 @@
+// `sluice service run` reports on its program in the metadata of the instance, which nodes of all releases store.
+// Each value is a text for people, and its key is absent while there is nothing to report.
+#pragma once
+
+namespace sluice {
+
+/// Why the program is not ready for calls, such as `nothing listens at the port 8080`.
+inline constexpr char kWaitsMeta[] = "sluice-waits";
+/// How the last run of a crash loop has ended, such as `exit status 1`.
+inline constexpr char kCrashesMeta[] = "sluice-crashes";
+
+}  // namespace sluice
