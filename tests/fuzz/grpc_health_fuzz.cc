@@ -9,7 +9,7 @@
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   sluice::ByteReader in(std::as_bytes(std::span(data, size)));
   const std::size_t piece = in.le<std::uint8_t>() + 1U;
-  sluice::web::GrpcHealthCall call("service.test:80", "orders", false);
+  sluice::web::GrpcHealthCall call("service.test:80", "orders", false, "");
   CHECK(!call.take_output().empty());
   while (in.remaining() > 0 && !call.result()) {
     call.take_input(in.take(std::min(piece, in.remaining())));

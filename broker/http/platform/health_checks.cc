@@ -7,6 +7,7 @@
 
 #include "broker/http/platform/check_urls.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/check_trace.h"
 #include "protocol/transport/net/address.h"
 #include "protocol/transport/web/grpc_health.h"
 
@@ -22,11 +23,12 @@ std::string authority_of_probe(const Probe& probe) {
   return probe.host.empty() ? host_port_text(probe.address, probe.port) : probe.host;
 }
 
-std::string request_of(const Probe& probe) {
+std::string request_of(const Probe& probe, const std::string& traceparent) {
   std::string text = fmt::format("{} {} HTTP/1.1\r\nHost: {}\r\nConnection: close\r\n", probe.method, probe.path,
                                  authority_of_probe(probe));
   // Programs keep Consul's checks out of their logs by this name.
-  std::vector<std::pair<std::string, std::string>> usual = {{"User-Agent", "Consul Health Check"}, {"Accept", "*/*"}};
+  std::vector<std::pair<std::string, std::string>> usual = {
+      {"User-Agent", "Consul Health Check"}, {"Accept", "*/*"}, {"traceparent", traceparent}};
   for (const auto& [name, value] : probe.headers) {
     std::erase_if(usual, [&](const auto& field) { return same_word(field.first, name); });
     text += fmt::format("{}: {}\r\n", name, value);
@@ -129,12 +131,13 @@ void HealthChecks::connected(Run& run, Result<std::unique_ptr<Stream>> stream) {
   if (!run.probe.tls_name.empty() && !(*stream)->encrypted()) return shake_hands(run, std::move(*stream));
   run.stream = std::move(*stream);
   run.buffer.resize(kProbeBufferBytes);
+  const std::string traceparent = check_traceparent(static_cast<std::uint64_t>(loop_.steady().count()) + run.timer);
   if (run.by == CheckKind::grpc) {
     run.grpc = std::make_unique<web::GrpcHealthCall>(authority_of_probe(run.probe), run.probe.path.substr(1),
-                                                     !run.probe.tls_name.empty());
+                                                     !run.probe.tls_name.empty(), traceparent);
     return exchange_grpc(run);
   }
-  run.stream->write({SharedBytes::copy_of(as_bytes(request_of(run.probe)))}, [](const Result<void>&) {});
+  run.stream->write({SharedBytes::copy_of(as_bytes(request_of(run.probe, traceparent)))}, [](const Result<void>&) {});
   read(run);
 }
 

@@ -3,9 +3,11 @@
 #include <fmt/core.h>
 
 #include <cerrno>
+#include <chrono>
 #include <cstring>
 
 #include "client/agent/mesh/mesh_plan.h"
+#include "protocol/platform/check_trace.h"
 #include "protocol/transport/net/tls_inspection.h"
 #include "protocol/transport/web/grpc_health.h"
 #include "protocol/transport/web/message_reader.h"
@@ -30,13 +32,18 @@ Finding no_answer(const LocalSocket& socket, const std::string& where, std::stri
   }
 }
 
+std::string traceparent_of_probe() {
+  return check_traceparent(static_cast<std::uint64_t>(std::chrono::steady_clock::now().time_since_epoch().count()));
+}
+
 /// Returns the final head of the answer, or nothing. It waits for the body only if there is a place for it.
 std::optional<web::Head> http_get(LocalSocket& socket, const std::string& authority, std::string_view path,
                                   std::string* body = nullptr) {
   // The broker's checks have the same name, by which programs keep them out of their logs.
   socket.send(fmt::format(
-      "GET {} HTTP/1.1\r\nHost: {}\r\nConnection: close\r\nUser-Agent: Consul Health Check\r\nAccept: */*\r\n\r\n",
-      path, authority));
+      "GET {} HTTP/1.1\r\nHost: {}\r\nConnection: close\r\nUser-Agent: Consul Health Check\r\nAccept: */*\r\n"
+      "traceparent: {}\r\n\r\n",
+      path, authority, traceparent_of_probe()));
   web::MessageReader reader({.answers = true, .bare_line_feeds = true});
   std::string piece;
   for (std::string_view rest; body != nullptr ? !reader.is_complete() : !reader.has_head();) {
@@ -73,7 +80,7 @@ Finding check_http(int port, std::string path, Patience patience) {
 }
 
 Finding check_grpc(LocalSocket& socket, const std::string& where, std::string_view service) {
-  web::GrpcHealthCall call(where, service, false);
+  web::GrpcHealthCall call(where, service, false, traceparent_of_probe());
   while (true) {
     socket.send(call.take_output());
     if (const auto health = call.result()) return health->serving ? Finding{} : wrong(visible(health->text));

@@ -3,12 +3,14 @@
 #include <fmt/core.h>
 #include <simdjson.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "client/gateway/definitions/figures.h"
 #include "client/telemetry/otlp_reader.h"
 #include "client/telemetry/topics.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/check_trace.h"
 
 namespace sluice::cli::rollout {
 namespace {
@@ -17,6 +19,34 @@ template <class Value>
 Value value_in(simdjson::simdjson_result<simdjson::dom::element> json) {
   Value value{};
   return json.get(value) == simdjson::SUCCESS ? value : Value{};
+}
+
+/// The beginnings of the user agents of probes and scrapers.
+constexpr std::string_view kProbeAgents[] = {"Consul Health Check", "kube-probe/", "Envoy/HC",
+                                             "ELB-HealthChecker/",  "GoogleHC/",   "Prometheus/"};
+
+/// Returns nothing for a health check. The attributes have the present and the earlier names of OpenTelemetry.
+std::optional<Tally> tally_of_span(std::string_view item) {
+  using namespace otlp;
+  if (is_trace_of_check(bytes_in(item, span::kTrace)) ||
+      bytes_in(item, span::kName).find("grpc.health.v1.Health") != std::string_view::npos)
+    return std::nullopt;
+  bool refused = false;
+  for (const std::string_view pair : all_in(item, span::kAttributes)) {
+    const std::string_view key = bytes_in(pair, otlp::kKey);
+    const auto text = [&] {
+      std::string written;
+      write_value_text(bytes_in(pair, otlp::kValue), written);
+      return written;
+    };
+    if ((key == "user_agent.original" || key == "http.user_agent") &&
+        std::ranges::any_of(kProbeAgents, [told = text()](std::string_view one) { return told.starts_with(one); }))
+      return std::nullopt;
+    if (key == "http.response.status_code" || key == "http.status_code") refused |= text().starts_with('4');
+    if (key == "rpc.grpc.status_code" || key == "rpc.response.status_code") refused |= text() != "0" && text() != "OK";
+  }
+  const bool failed = number_in(bytes_in(item, span::kStatus), span::kStatusCode) == span::kErrorStatus;
+  return Tally{.calls = 1, .failed = failed ? 1U : 0U, .refused = refused && !failed ? 1U : 0U};
 }
 
 }  // namespace
@@ -36,6 +66,7 @@ void CallCounter::add(const std::string& source, std::string_view version, const
   tally.calls += more.calls;
   tally.failed += more.failed;
   tally.slow += more.slow;
+  tally.refused += more.refused;
 }
 
 /// A call that hung in an earlier rollout may end in this one.
@@ -48,28 +79,32 @@ void CallCounter::take_access(const std::string& topic, std::int64_t offset, std
   const auto text = [&](const char* name) { return value_in<std::string_view>(call[name]); };
   // The gateway's own refusals have reached no instance.
   if (!same_word(text("service"), service_) || (text("instance").empty() && text("version").empty())) return;
+  if (is_trace_of_check(text("trace_id"))) return;  // the check of another service has called this one
   const auto took_ms = value_in<double>(call["ms"]);
-  const auto count = [&](std::string_view version, bool failed, const auto& condition) {
+  const auto count = [&](std::string_view version, bool failed, bool refused, const auto& condition) {
     if (version == version_ && began_too_early(took_ms, now)) return;
-    add(topic, version, {1, failed ? 1U : 0U, took_ms >= gateway::kUnansweredAfterMs ? 1U : 0U});
-    if (failed && version == version_ && !commands_.contains(topic))
-      commands_[topic] = fmt::format(R"(sluice consume {} --from {} --where 'value.service = "{}" and {}')", topic,
-                                     offset, text("service"), condition());
+    add(topic, version, {1, failed ? 1U : 0U, took_ms >= gateway::kUnansweredAfterMs ? 1U : 0U, 0, refused ? 1U : 0U});
+    if ((failed || refused) && version == version_ && !commands_.contains({topic, refused}))
+      commands_[{topic, refused}] = fmt::format(R"(sluice consume {} --from {} --where 'value.service = "{}" and {}')",
+                                                topic, offset, text("service"), condition());
   };
   if (simdjson::dom::array attempts; call["retried_from"].get(attempts) == simdjson::SUCCESS) {
     std::size_t nth = 0;
     for (const simdjson::dom::element attempt : attempts) {
-      count(value_in<std::string_view>(attempt["version"]), true,
+      count(value_in<std::string_view>(attempt["version"]), true, false,
             [&] { return fmt::format(R"(value.retried_from[{}].version = "{}")", nth, version_); });
       ++nth;
     }
   }
   // A version that hangs loses its callers before the gateway's deadline. An answer that is cut off keeps its status.
   const std::string_view reason = text("reason");
-  const bool is_error = value_in<std::int64_t>(call["status"]) >= 500;
-  count(text("version"), is_error || reason == "caller_left" || reason == "bad_answer" || reason == "timed_out", [&] {
+  const auto status = value_in<std::int64_t>(call["status"]);
+  const bool has_failed = status >= 500 || reason == "caller_left" || reason == "bad_answer" || reason == "timed_out";
+  count(text("version"), has_failed, !has_failed && status >= 400, [&] {
     return fmt::format(R"(value.version = "{}" and value.{})", version_,
-                       is_error ? "status >= 500" : fmt::format("reason = {}", reason));
+                       status >= 500 ? "status >= 500"
+                       : has_failed  ? fmt::format("reason = {}", reason)
+                                     : "status >= 400");
   });
 }
 
@@ -91,8 +126,7 @@ void CallCounter::take_spans(std::string_view request) {
   const std::string source(telemetry::kSpanTopic);
   read_items(request, [&](const Origin& origin, std::string_view item) {
     if (number_in(item, span::kKind) != span::kServerKind || telemetry::service_label(origin.service) != label_) return;
-    const bool failed = number_in(bytes_in(item, span::kStatus), span::kStatusCode) == span::kErrorStatus;
-    add(source, origin.version, {1, failed ? 1U : 0U});
+    if (const auto tally = tally_of_span(item)) add(source, origin.version, *tally);
   });
 }
 
@@ -123,12 +157,14 @@ Findings CallCounter::findings(SteadyTime now) {
   return all;
 }
 
-std::string CallCounter::command_for(const std::string& source) const {
+std::string CallCounter::command_for(const std::string& source, bool of_refusals) const {
+  if (of_refusals && source == telemetry::kSpanTopic)
+    return fmt::format("sluice trace --service {} --version {}", service_, version_);
   // A trace tells more than the other sources.
   if (const auto spans = findings_.find(std::string(telemetry::kSpanTopic));
-      spans != findings_.end() && spans->second.fresh.failed != 0)
+      !of_refusals && spans != findings_.end() && spans->second.fresh.failed != 0)
     return fmt::format("sluice trace --service {} --version {} --errors", service_, version_);
-  const auto found = commands_.find(source);
+  const auto found = commands_.find({source, of_refusals});
   return found != commands_.end() ? found->second : "sluice service requests " + service_;
 }
 

@@ -1,7 +1,7 @@
 // Counts the calls of one service in access logs, in the gateways' figures, in spans, and in the broker's figures of requests.
 //
 // Invariants: the new version's calls count only from begin() on. No rule compares the clocks of two machines. A malformed
-// record is skipped. Pure. Owner: Evidence.
+// record is skipped, and so is a health check. Pure. Owner: Evidence.
 #pragma once
 
 #include <sluice/inspection.h>
@@ -33,8 +33,8 @@ class CallCounter {
   void take_requests(const SubjectReport& report);
 
   Findings findings(SteadyTime now);
-  /// The command that shows the new version's failures in a source.
-  std::string command_for(const std::string& source) const;
+  /// The command that shows the new version's failures or refusals in a source.
+  std::string command_for(const std::string& source, bool of_refusals) const;
 
  private:
   struct Parser;
@@ -52,9 +52,9 @@ class CallCounter {
   std::optional<SteadyTime> begun_;
   std::set<std::string, std::less<>> left_out_;
   Findings findings_;
-  std::map<std::string, std::string> commands_;  ///< by access topic
-  std::map<TwoNames, Waits> waits_;              ///< by access topic and gateway; of the last seconds
-  std::map<TwoNames, Tally> totals_;             ///< by subject and version; of the last report
+  std::map<std::pair<std::string, bool>, std::string> commands_;  ///< by access topic; true: for refusals
+  std::map<TwoNames, Waits> waits_;                               ///< by access topic and gateway; of the last seconds
+  std::map<TwoNames, Tally> totals_;                              ///< by subject and version; of the last report
   std::optional<std::vector<std::int32_t>> missing_nodes_;
 };
 

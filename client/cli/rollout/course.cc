@@ -99,6 +99,7 @@ std::optional<Ending> Course::judge_calls(const Findings& findings, SteadyTime n
     if (seen.old.calls == 0 && rollout_.percent < 100 && now - recent_.front().first < kLateEvidence) continue;
     const Verdict verdict = judge(seen, rules_.tolerance);
     if (verdict == Verdict::failing) return Ending{Ending::Kind::back, figures_of(seen), source};
+    if (verdict == Verdict::refusing) return Ending{Ending::Kind::back, refusals_of(seen), source, "", true};
     if (verdict == Verdict::hanging)
       return Ending{Ending::Kind::back,
                     fmt::format("{} of {} calls hang; {}: {} of {}", count_text(seen.fresh.unanswered),
@@ -106,8 +107,12 @@ std::optional<Ending> Course::judge_calls(const Findings& findings, SteadyTime n
                                 count_text(seen.old.unanswered), count_text(seen.old.calls + seen.old.unanswered))};
     const Comparison lately = seen.since(recent_.front().second[source]);
     const double tolerance = std::max(rules_.tolerance, kCollapseTolerance);
-    if (judge(lately, tolerance) == Verdict::failing && judge({lately.fresh, seen.old}, tolerance) == Verdict::failing)
+    const Verdict of_late = judge(lately, tolerance);
+    if (of_late != judge({lately.fresh, seen.old}, tolerance)) continue;
+    if (of_late == Verdict::failing)
       return Ending{Ending::Kind::back, "in the last seconds, " + figures_of(lately), source};
+    if (of_late == Verdict::refusing)
+      return Ending{Ending::Kind::back, "in the last seconds, " + refusals_of(lately), source, "", true};
   }
   return std::nullopt;
 }
@@ -121,7 +126,8 @@ std::string Course::try_to_pass(const Sight& sight, SteadyTime now, Orders& orde
     const Verdict verdict = judge(seen, rules_.tolerance);
     if (verdict != Verdict::sound && (verdict != Verdict::doubtful || rules_.min_calls != 0))
       return seen.fresh.unanswered != 0 ? "answers are missing for " + count_of(seen.fresh.unanswered, "call")
-                                        : "the failures may be chance: " + figures_of(seen);
+                                        : "the failures may be chance: " + figures_of(seen) +
+                                              (seen.fresh.refused == 0 ? "" : ". " + refusals_of(seen));
     calls = std::max(calls, seen.since(before_step_[source]).fresh.calls);
     if (seen.fresh.calls > busiest.fresh.calls) busiest = seen;
   }
@@ -169,6 +175,12 @@ void Course::warn(const Findings& findings, Orders& orders) {
   if (!has_calls && rules_.min_calls != 0 && warned_.emplace().second)
     orders.notes.push_back(
         fmt::format("no calls of {} are seen; send some, or go by health alone with --min-calls 0", rollout_.version));
+}
+
+std::string Course::refusals_of(const Comparison& seen) const {
+  return fmt::format("{} of {} got a client error (4xx); {}: {} of {}", count_text(seen.fresh.refused),
+                     count_of(seen.fresh.calls, "call"), old_name_, count_text(seen.old.refused),
+                     count_text(seen.old.calls));
 }
 
 std::string Course::figures_of(const Comparison& seen) const {

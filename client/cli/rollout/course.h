@@ -38,8 +38,9 @@ struct Ending {
   enum class Kind : std::uint8_t { done, back, undecided, interrupted, no_old_instances };
   Kind kind = Kind::done;
   std::string reason = {};
-  std::string source = {};  ///< the evidence whose failed calls are the reason
-  std::string stray = {};   ///< the version that was deployed in the place of the expected one
+  std::string source = {};   ///< the evidence whose failed calls are the reason
+  std::string stray = {};    ///< the version that was deployed in the place of the expected one
+  bool of_refusals = false;  ///< the calls in `source` were refused, and have not failed
 };
 
 struct Orders {
@@ -67,6 +68,7 @@ class Course {
   std::string try_to_pass(const Sight& sight, SteadyTime now, Orders& orders);
   std::string try_to_raise(const Sight& sight, SteadyTime now, Orders& orders) const;
   void warn(const Findings& findings, Orders& orders);
+  std::string refusals_of(const Comparison& seen) const;
   std::string figures_of(const Comparison& seen) const;
 
   const Rules rules_;

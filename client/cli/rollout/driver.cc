@@ -14,6 +14,7 @@
 #include "client/cli/services/service.h"
 #include "client/cli/services/shares.h"
 #include "client/telemetry/topics.h"
+#include "protocol/base/shell_word.h"
 
 namespace sluice::cli::rollout {
 namespace {
@@ -87,7 +88,7 @@ class Driver {
     if (!continues && count_old(state, row_.instances()) == 0)
       return session_.complain(
           fmt::format("'{}' has no instance of another version that is up and has a weight", task_.service),
-          "check the name and the split with `sluice service list`; the first version of a service needs no rollout");
+          advice_without_old_instances());
     for (const RoutePart& part : state.before)
       if (part.weight == 0) evidence_.leave_out(part.versions);
     if (const int status = open_evidence(); status != kDone) return status;
@@ -100,6 +101,19 @@ class Driver {
     else if (!task_.deploy.empty() && !interrupt_.raised())
       deployment_.emplace(task_.deploy, variables(), true);
     return kDone;
+  }
+
+  /// Nothing could take the calls back, so only a person may decide to switch.
+  std::string advice_without_old_instances() const {
+    std::string command;
+    if (count_fresh(task_.version, row_.instances()) == 0)
+      for (const std::string& word : task_.deploy) command += shell_word(word) + " ";
+    const bool needs_start = command.empty() && count_fresh(task_.version, row_.instances()) == 0;
+    return fmt::format(
+        "{}to give {} all calls without steps, {}run: {}{}sluice service route {} --split {}=100",
+        row_.instances().empty() && row_.split().empty() ? "check the name with `sluice service list`; " : "",
+        task_.version, needs_start ? "start it and " : "", command, command.empty() ? "" : "&& ", task_.service,
+        task_.version);
   }
 
   int open_evidence() {
@@ -194,7 +208,7 @@ class Driver {
       event.result = result_of_going_back(report_.version, row_);
       if (!ending.stray.empty() && is_shut_out(ending.stray, row_.split()))
         event.result += fmt::format(" {} has the weight 0, too.", visible(ending.stray));
-      if (!ending.source.empty()) event.next = evidence_.command_for(ending.source);
+      if (!ending.source.empty()) event.next = evidence_.command_for(ending.source, ending.of_refusals);
     }
     report_.print(event);
     constexpr int kStatusByKind[] = {kDone, kWentBack, kUndecided, kInterrupted, kFailed};

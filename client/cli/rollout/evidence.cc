@@ -121,9 +121,9 @@ Findings Evidence::findings() const {
   return shared_->counter.findings(steady_now());
 }
 
-std::string Evidence::command_for(const std::string& source) const {
+std::string Evidence::command_for(const std::string& source, bool of_refusals) const {
   const std::lock_guard lock(shared_->mutex);
-  return shared_->counter.command_for(source);
+  return shared_->counter.command_for(source, of_refusals);
 }
 
 }  // namespace sluice::cli::rollout

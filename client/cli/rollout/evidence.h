@@ -28,7 +28,7 @@ class Evidence {
   void begin();
   void leave_out(std::string version);
   Findings findings() const;
-  std::string command_for(const std::string& source) const;
+  std::string command_for(const std::string& source, bool of_refusals) const;
 
  private:
   struct Shared {

@@ -31,7 +31,9 @@ std::string event_json(const Report& report, const Event& event) {
                         {"failed", seen.fresh.failed},
                         {"unanswered", seen.fresh.unanswered},
                         {"old_calls", seen.old.calls},
-                        {"old_failed", seen.old.failed}});
+                        {"old_failed", seen.old.failed},
+                        {"refused", seen.fresh.refused},
+                        {"old_refused", seen.old.refused}});
   return config_json({{"event", event.name},
                       {"service", report.service},
                       {"version", report.version},

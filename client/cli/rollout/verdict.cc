@@ -1,18 +1,24 @@
 #include "client/cli/rollout/verdict.h"
 
+#include <algorithm>
 #include <cmath>
 
 namespace sluice::cli::rollout {
 namespace {
 
 constexpr std::uint64_t kFewestFailures = 3;
+/// Callers cause refusals, too, and their mix changes. So these have a wider tolerance than failures.
+constexpr double kRefusalTolerance = 0.1;
+constexpr double kUnknownRefusals =
+    0.5;  ///< the share that the old versions are taken to refuse while they have no calls
 
 double rate_of(std::uint64_t hits, std::uint64_t calls) {
   return calls == 0 ? 0 : static_cast<double>(hits) / static_cast<double>(calls);
 }
 
 Tally tally_since(const Tally& now, const Tally& earlier) {
-  return {now.calls - earlier.calls, now.failed - earlier.failed, now.slow - earlier.slow};
+  return {now.calls - earlier.calls, now.failed - earlier.failed, now.slow - earlier.slow, 0,
+          now.refused - earlier.refused};
 }
 
 }  // namespace
@@ -38,6 +44,11 @@ Verdict judge(const Comparison& seen, double tolerance) {
   if (fresh.unanswered >= kFewestFailures && fresh.unanswered > fresh.calls &&
       least_rate(fresh.unanswered, begun) > may_wait)
     return Verdict::hanging;
+  const double margin = std::max(tolerance, kRefusalTolerance);
+  const double usual = old.calls == 0 ? kUnknownRefusals : rate_of(old.refused, old.calls);
+  const double most_usual = old.calls == 0 ? usual : 1 - least_rate(old.calls - old.refused, old.calls);
+  if (least_rate(fresh.refused, fresh.calls) > most_usual + margin) return Verdict::refusing;
+  if (rate_of(fresh.refused, fresh.calls) > usual + margin) return Verdict::doubtful;
   return rate_of(fresh.failed, fresh.calls) > may_fail || rate_of(fresh.unanswered, begun) > may_wait
              ? Verdict::doubtful
              : Verdict::sound;

@@ -11,6 +11,7 @@ struct Tally {
   std::uint64_t calls = 0, failed = 0;  ///< of the calls that have ended
   std::uint64_t slow = 0;               ///< they took gateway::kUnansweredAfterMs or longer
   std::uint64_t unanswered = 0;         ///< they have waited that long, and have not ended
+  std::uint64_t refused = 0;            ///< the answer blames the caller, as a status of 4xx does
 };
 
 /// The calls that one source of evidence has seen.
@@ -25,10 +26,11 @@ using Findings = std::map<std::string, Comparison>;
 double least_rate(std::uint64_t hits, std::uint64_t calls);
 
 enum class Verdict : std::uint8_t {
-  sound,     ///< the rate of failures is within the tolerance
-  doubtful,  ///< it is higher, which may be chance
+  sound,     ///< the rates of failures and refusals are within the tolerance
+  doubtful,  ///< one is higher, which may be chance
   failing,
   hanging,
+  refusing,  ///< its share of refused calls is far above the old one
 };
 /// `tolerance` is a share of all calls: 0.01 is 1 %.
 Verdict judge(const Comparison& seen, double tolerance);

@@ -63,7 +63,8 @@ struct GrpcHealthCall::Callbacks {
   }
 };
 
-GrpcHealthCall::GrpcHealthCall(const std::string& authority, std::string_view service, bool tls)
+GrpcHealthCall::GrpcHealthCall(const std::string& authority, std::string_view service, bool tls,
+                               const std::string& traceparent)
     : unsent_(health_request(service)) {
   nghttp2_session_callbacks* callbacks = nullptr;
   CHECK(nghttp2_session_callbacks_new(&callbacks) == 0, "there is memory for nghttp2");
@@ -72,13 +73,10 @@ GrpcHealthCall::GrpcHealthCall(const std::string& authority, std::string_view se
   nghttp2_session_callbacks_set_on_stream_close_callback(callbacks, Callbacks::closed);
   CHECK(nghttp2_session_client_new(&session_, callbacks, this) == 0, "there is memory for nghttp2");
   nghttp2_session_callbacks_del(callbacks);
-  std::vector<std::pair<std::string, std::string>> fields = {{":method", "POST"},
-                                                             {":scheme", tls ? "https" : "http"},
-                                                             {":path", "/grpc.health.v1.Health/Check"},
-                                                             {":authority", authority},
-                                                             {"content-type", "application/grpc"},
-                                                             {"te", "trailers"},
-                                                             {"user-agent", "Consul Health Check"}};
+  std::vector<std::pair<std::string, std::string>> fields = {
+      {":method", "POST"},          {":scheme", tls ? "https" : "http"},  {":path", "/grpc.health.v1.Health/Check"},
+      {":authority", authority},    {"content-type", "application/grpc"}, {"te", "trailers"},
+      {"traceparent", traceparent}, {"user-agent", "Consul Health Check"}};
   std::vector<nghttp2_nv> headers;
   for (auto& [name, value] : fields)
     headers.push_back({reinterpret_cast<std::uint8_t*>(name.data()), reinterpret_cast<std::uint8_t*>(value.data()),

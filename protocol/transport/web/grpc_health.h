@@ -19,7 +19,7 @@ struct GrpcHealth {
 class GrpcHealthCall {
  public:
   /// An empty `service` asks about the whole server.
-  GrpcHealthCall(const std::string& authority, std::string_view service, bool tls);
+  GrpcHealthCall(const std::string& authority, std::string_view service, bool tls, const std::string& traceparent);
   ~GrpcHealthCall();
   GrpcHealthCall(const GrpcHealthCall&) = delete;
   GrpcHealthCall& operator=(const GrpcHealthCall&) = delete;

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "client/cli/rollout/call_counter.h"
+#include "protocol/platform/check_trace.h"
 
 namespace sluice::cli::rollout {
 namespace {
@@ -33,6 +34,10 @@ TEST(RolloutCounter, TheFailuresOfAnAccessLog) {
   for (const char* const other : {R"("status":504,"ms":30000.1)", R"("service":"orders2")",
                                   R"("version":null,"instance":null)", R"("version":"bad")", "]"})
     EXPECT_EQ(counts_of_call(other), "0/0 0/0") << other;
+}
+
+TEST(RolloutCounter, ACallThatAHealthCheckCausesIsNoEvidence) {
+  EXPECT_EQ(counts_of_call(fmt::format(R"("trace_id":"{}")", check_traceparent(7).substr(3, 32))), "0/0 0/0");
 }
 
 TEST(RolloutCounter, UnansweredCallsAreThoseOfThisRolloutAndOfLiveGateways) {

@@ -73,6 +73,20 @@ TEST(RolloutVerdict, LongPollsAndAFewSlowCallsDoNotHang) {
   EXPECT_EQ(judge({{.calls = 30, .unanswered = 5}, {.calls = 500}}, 0.01), Verdict::doubtful);
 }
 
+TEST(RolloutVerdict, RefusalsCountOnlyFarAboveTheOldShare) {
+  const auto verdict = [](std::uint64_t refused, const Tally& old, double tolerance = 0.01) {
+    return judge({{.calls = 100, .refused = refused}, old}, tolerance);
+  };
+  EXPECT_EQ(verdict(30, {.calls = 1'000}), Verdict::refusing);
+  EXPECT_EQ(verdict(30, {.calls = 1'000}, 0.5), Verdict::sound);
+  EXPECT_EQ(verdict(30, {.calls = 3}), Verdict::doubtful);
+  EXPECT_EQ(verdict(8, {.calls = 1'000}), Verdict::sound);
+  EXPECT_EQ(verdict(65, {.calls = 1'000, .refused = 600}), Verdict::sound);
+  EXPECT_EQ(verdict(100, {.calls = 1'000, .refused = 600}), Verdict::refusing);
+  EXPECT_EQ(verdict(30, {}), Verdict::sound);
+  EXPECT_EQ(verdict(100, {}), Verdict::refusing);
+}
+
 TEST_F(RolloutCourse, AGoodVersionTakesEachStepInItsTime) {
   EXPECT_EQ(run(119s), "5");
   for (const char* const step : {"25", "50", "100", "100 done"}) EXPECT_EQ(run(2min), step);
