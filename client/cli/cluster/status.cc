@@ -1,5 +1,6 @@
 // `sluice status`: reports the state of the broker, and advice for its problems.
 #include <fmt/core.h>
+#include <sluice/discovery.h>
 #include <sluice/inspection.h>
 
 #include <algorithm>
@@ -35,6 +36,7 @@ struct ToldStatus {
   std::uint64_t telemetry_bytes = 0, telemetry_budget_bytes = 0;
   ClusterReport nodes = {};
   std::optional<MeshSummary> mesh = {};
+  std::map<std::string, RolloutState> rollouts = {};  ///< by service
 };
 
 /// `sluiced/0.2.0` is version 0.2.0.
@@ -153,6 +155,8 @@ std::string as_text(const ToldStatus& told) {
     text += fmt::format("gateways     {} of {} up{}; see {}\n", set.up, set.registered,
                         set.alerting == 0 ? "" : fmt::format(", {} with alerts", set.alerting), set.command);
   if (told.mesh) text += fmt::format("mesh         {}\n", told.mesh->text());
+  for (const auto& [service, state] : told.rollouts)
+    text += fmt::format("rollout      {}: {} at {} %\n", visible(service), visible(state.version), state.percent);
   text += "\n";
   if (exit_status(told) == kDone) text += "All is well.\n";
   return text + status_problems_text(told.report);
@@ -212,6 +216,8 @@ ordered_json as_json(const ToldStatus& told) {
   if (told.mesh)
     json["mesh"] = {
         {"encrypted", told.mesh->encrypted}, {"plaintext", told.mesh->plaintext}, {"outside", told.mesh->outside}};
+  for (const auto& [service, state] : told.rollouts)
+    json["rollouts"].push_back({{"service", service}, {"version", state.version}, {"percent", state.percent}});
   json["problems"] = ordered_json::array();
   for (const ClusterProblem& one : told.report.problems)
     json["problems"].push_back({{"code", one.code},
@@ -254,7 +260,9 @@ int status(Session& session, const StatusOptions& given) {
     told.telemetry_budget_bytes = answer->telemetry_budget_bytes;
     if (told.cluster.nodes.size() > 1)
       if (auto nodes = client->admin().cluster_report(session.timeout()).get()) told.nodes = std::move(*nodes);
+    const auto routes = client->admin().routes(std::min(session.timeout(), std::chrono::milliseconds(2'000)));
     told.mesh = summarize_mesh(session, client->admin());
+    if (auto catalog = routes.get()) told.rollouts = std::move(catalog->rollouts);
     told.gateways = registered_sets(session, *client);
     add_notices(notices_of_sets(session, *client, told.gateways), told.report);
   }

@@ -148,6 +148,15 @@ Pending<Catalog> Admin::catalog(std::string service, Timeout timeout) const {
       [service = std::move(service)](const ChangedRows& rows) { return catalog_of(rows, service); });
 }
 
+Pending<Catalog> Admin::routes(Timeout timeout) const {
+  if (!impl_) return kNoDiscoveryAdmin;
+  auto question = std::make_unique<native::pb::ReadRows>();
+  question->set_table(kTableOfDiscovery);
+  question->add_prefixes(route_key_of(""));
+  return impl_->read_rows<Catalog>(std::move(question), native::kFeatureDiscovery, timeout,
+                                   [](const ChangedRows& rows) { return catalog_of(rows, ""); });
+}
+
 Pending<std::string> Admin::register_instance(const RegisterOptions& options, Timeout timeout) const {
   if (!impl_) return kNoDiscoveryAdmin;
   auto question = registration_of(options);

@@ -321,6 +321,8 @@ class Admin {
   /// Returns the instances, route and policy of a service (sluice/discovery.h), or those of all. The calls for
   /// discovery fail with `unsupported` if the node is of an earlier release.
   Pending<sluice_discovery::Catalog> catalog(std::string service = {}, Timeout timeout = {}) const;
+  /// As catalog(), but with only the routes and rollouts of all services.
+  Pending<sluice_discovery::Catalog> routes(Timeout timeout = {}) const;
   /// Registers a program that can't do it by itself, such as a database. It needs a host and a port.
   /// It stays until remove_instance(). Returns its key. Errors: invalid_argument, too_large, limit_reached, no_space.
   Pending<std::string> register_instance(const sluice_discovery::RegisterOptions& options, Timeout timeout = {}) const;
