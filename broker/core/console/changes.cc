@@ -206,6 +206,11 @@ bool is_of_lock(const FeedRecord& record) {
   });
 }
 
+/// Each run of `sluice apply` writes, renews and removes the key apply/OWNER/lock.
+bool is_lock_of_apply(std::string_view key) {
+  return key.starts_with("apply/") && key.ends_with("/lock") && std::ranges::count(key, '/') == 2;
+}
+
 }  // namespace
 
 std::string Change::text() const {
@@ -243,7 +248,7 @@ std::optional<Change> ChangeReader::take(const FeedRecord& record) {
     change = cluster_change(record);
   else if (table_ == kAuthTable)
     change = auth_change(record);
-  else if (table_ == kConfigTable)
+  else if (table_ == kConfigTable && !is_lock_of_apply(record.key))
     change = Change{"setting", std::string(record.key), {}, value};
   else if (table_ == kDiscoveryTable && record.key.starts_with(kRouteKeys))
     change = route_change(record);

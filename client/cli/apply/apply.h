@@ -21,7 +21,7 @@ struct ApplyOptions {
 };
 
 /// Reads files, directories and `-`. It needs no broker. Returns null if they have mistakes.
-/// `for_sandbox` gives the things of all owners to the first one, and ignores `min.insync.replicas`.
+/// `for_sandbox` allows several owners, and ignores `min.insync.replicas`.
 std::shared_ptr<const ApplyFiles> read_apply_files(const Session& session, const std::vector<std::string>& paths,
                                                    bool for_sandbox = false);
 /// Returns the exit status. New users get no secret.

@@ -2,6 +2,7 @@
 #include <fmt/core.h>
 
 #include <filesystem>
+#include <utility>
 
 #include "client/cli/apply/kinds.h"
 #include "client/cli/apply/report.h"
@@ -67,10 +68,14 @@ class FileReader {
     else
       documents = read_documents(name, without_byte_order_mark(*bytes), tree, findings_);
     is_whole_ = is_whole_ && !documents.empty();
+    if (const auto folder = std::filesystem::path(path).parent_path(); std::exchange(folder_, folder) != folder)
+      last_owner_.clear();
     for (const Entry& document : documents) {
       if (first_.file.empty()) first_ = document.place();
       for (const Entry& entry : document.members())
         if (!entry.key.starts_with("x-")) entry.key == "owner" ? read_owner(entry) : read_section(entry);
+      if (findings_.for_sandbox && !last_owner_.empty())
+        for (const auto& [id, place] : findings_.things) files_.owner_by_thing.try_emplace(id, last_owner_);
     }
   }
 
@@ -79,6 +84,7 @@ class FileReader {
     if (entry.passes(check_owner(owner)) && !files_.owner.empty() && owner != files_.owner && !findings_.for_sandbox)
       entry.wrong(fmt::format("an earlier file has the owner '{}'; run one command for each owner", files_.owner));
     if (files_.owner.empty()) files_.owner = owner;
+    last_owner_ = owner;
   }
 
   void read_section(const Entry& entry) {
@@ -92,6 +98,9 @@ class FileReader {
   ApplyFiles& files_;
   Findings& findings_;
   std::string known_keys_ = "owner";
+  /// A file without an owner has the last one in its folder, or else the next one.
+  std::string last_owner_;
+  std::filesystem::path folder_;
   Names seen_;
   Place first_;
   std::size_t bytes_ = 0;

@@ -60,6 +60,7 @@ struct ApplyFiles {
   std::string owner;
   std::map<std::string, applying::Place> things;  ///< by KIND/NAME
   std::map<std::string, std::unique_ptr<applying::Section>> sections;
+  std::map<std::string, std::string> owner_by_thing;  ///< only for a sandbox, whose files may have several owners
 };
 
 }  // namespace sluice::cli

@@ -80,6 +80,20 @@ void trim_former_owners(const Plan& plan, OwnerLock& lock, const Owners& present
   for (const std::string& owner : former) std::ignore = write_list(plan, lock, present.give_up(owner, plan.claims));
 }
 
+/// A sandbox applies all files in one plan, because they may refer to each other. Each owner then gets its things.
+Result<void> hand_to_their_owners(const Plan& plan, OwnerLock& lock) {
+  std::map<std::string, Names> others;
+  for (const auto& [id, owner] : plan.files.owner_by_thing)
+    if (owner != plan.files.owner) others[owner].insert(id);
+  for (const auto& [owner, ids] : others) {
+    const auto present = read_owners(plan.admin);
+    if (!present) return present.error();
+    for (const ConfigWrites& writes : {present->claim(owner, ids), present->give_up(plan.files.owner, ids)})
+      if (auto written = write_list(plan, lock, writes); !written) return written;
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<void> validate(Plan& plan, OwnerLock& lock) {
@@ -121,6 +135,7 @@ Result<void> carry_out(const Plan& plan, OwnerLock& lock) {
       return error.with_message(fmt::format("{}: {}", culprit_of(plan, id, error), error.message));
     }
   }
+  if (auto handed = hand_to_their_owners(plan, lock); !handed) return handed;
   if (plan.given_up.empty() && !plan.options.take_over) return {};
   const auto present = read_owners(plan.admin);
   if (!present) return present.error();

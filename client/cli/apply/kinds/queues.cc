@@ -1,5 +1,6 @@
 // The section `queues`.
 #include <fmt/core.h>
+#include <sluice/inspection.h>
 
 #include "broker/core/cluster/cluster_view.h"
 #include "broker/core/queues/queue_plan.h"
@@ -145,6 +146,22 @@ Fields queue_fields(const QueueDescription& told) {
   return fields;
 }
 
+/// The broker checks each name again at the write, so a question without an answer is no error.
+Names consumer_groups_among(const Admin& admin, const Names& names) {
+  Names found;
+  if (const auto groups = admin.list_groups().get()) {
+    for (const GroupInfo& group : *groups)
+      if (names.contains(group.name)) found.insert(group.name);
+    return found;
+  }
+  // The list needs each coordinator, and an admin socket leads to one node. Any node can tell a backlog.
+  if (const auto backlogs = ask_each<Backlog>(names, ErrorCode::unknown_group,
+                                              [&](const std::string& name) { return admin.backlog(name); }))
+    for (const auto& [name, told] : *backlogs)
+      if (!told.is_queue) found.insert(name);
+  return found;
+}
+
 class QueueSection final : public Section {
  public:
   void read(const Entry& entry) override {
@@ -174,10 +191,8 @@ class QueueSection final : public Section {
       plan.steps[Stage::deleted_queues].push_back(queue_deletion(change, name));
     }
     if (added.empty()) return {};
-    // The admin socket of a cluster can't list the groups. The broker then refuses the name later.
-    for (const GroupInfo& group : plan.admin.list_groups().get().value_or(std::vector<GroupInfo>()))
-      if (added.contains(group.name))
-        plan.refuse(id_of(kQueue, group.name), "a consumer group has this name; choose another one");
+    for (const std::string& name : consumer_groups_among(plan.admin, added))
+      plan.refuse(id_of(kQueue, name), "a consumer group has this name; choose another one");
     return {};
   }
 
