@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "broker/core/registry/instance.h"
+#include "broker/core/registry/marked_service.h"
 #include "broker/core/registry/policy_row.h"
 #include "broker/core/registry/rollout.h"
 
@@ -23,8 +24,8 @@ struct RegistryStats {
   std::size_t unavailable_count = 0;
   std::vector<std::string> refusing = {};  ///< the first services with an instance that refuses a setting
   std::size_t refusing_count = 0;
-  std::vector<std::string> crashing = {};  ///< the first services with an instance in a crash loop
-  std::size_t crashing_count = 0;
+  std::vector<MarkedService> marked = {};  ///< of up to kMostServices services
+  std::size_t marked_services = 0;
   std::array<std::size_t, kCheckKindNames.size()> leases = {};
   std::uint64_t became_suspect = 0, became_down = 0, forgotten = 0, taken_over = 0;
   bool holds = false;                          ///< as LeaseBook::holds()

@@ -8,5 +8,12 @@ namespace sluice {
 inline constexpr char kWaitsMeta[] = "sluice-waits";
 /// How the last run of a crash loop has ended, such as `exit status 1`.
 inline constexpr char kCrashesMeta[] = "sluice-crashes";
+/// Why the broker refuses the lines of `--logs`.
+inline constexpr char kLogsRefusedMeta[] = "sluice-logs-refused";
+/// Why the service's callers, which use plaintext, can't reach the program behind Envoy.
+inline constexpr char kUnreachableMeta[] = "sluice-unreachable";
+
+/// Each of these is a problem of `sluice status`.
+inline constexpr const char* kProblemMarks[] = {kCrashesMeta, kLogsRefusedMeta, kUnreachableMeta};
 
 }  // namespace sluice

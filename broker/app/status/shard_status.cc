@@ -91,8 +91,8 @@ NodeFacts ShardUnit::facts_behind(const NodeSnapshot& node, const NodeStatus& st
                     node.registry.refusing,    node.registry.refusing_count,    node.registry.rollouts,
                     node.registry.meshed};
   facts.services.stand_ins = node.registry.stand_ins;
-  facts.services.crashing = node.registry.crashing;
-  facts.services.crashing_count = node.registry.crashing_count;
+  facts.services.marked = node.registry.marked;
+  facts.services.has_more_marked = node.registry.marked_services > RegistryStats::kMostServices;
   facts.issuers = node.access.issuers;
   facts.users = node.users;
   return facts;

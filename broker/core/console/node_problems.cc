@@ -9,7 +9,9 @@
 #include "broker/core/console/phrases.h"
 #include "protocol/base/byte_sizes.h"
 #include "protocol/base/size_text.h"
+#include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/agent_marks.h"
 
 namespace sluice::broker {
 namespace {
@@ -267,14 +269,28 @@ struct Finder {
           "`sluice mesh status` names each one; start it with `sluice service run --mesh`", name);
   }
 
-  void services() {
-    const NodeFacts::Services& registry = node.services;
-    for (const std::string& name : registry.crashing)
+  void marked_service(const MarkedService& service) {
+    const std::string& name = service.name;
+    std::string detail = to_utf8(fmt::format(" at its instance {}: {}", service.instance, service.text));
+    if (!is_printable(detail)) detail.clear();
+    if (service.mark == kCrashesMeta)
       add(Severity::warning, "service_crash_loop", fmt::format("an instance of '{}' is in a crash loop", name),
           fmt::format(
               "`sluice service show {}` names it, and its output has the cause; repair the program or its settings",
               name),
           lower_cased(name));
+    if (service.mark == kLogsRefusedMeta)
+      add(Severity::warning, "logs_refused", fmt::format("the log lines of '{}' are not stored{}", name, detail),
+          "remove the cause soon, because each instance keeps only 8 MiB of lines", lower_cased(name));
+    if (service.mark == kUnreachableMeta)
+      add(Severity::warning, "instance_unreachable", fmt::format("plaintext calls of '{}' fail{}", name, detail),
+          fmt::format("run `sluice service policy {} --mesh on`, or let the program listen at that address", name),
+          lower_cased(name));
+  }
+
+  void services() {
+    const NodeFacts::Services& registry = node.services;
+    for (const MarkedService& service : registry.marked) marked_service(service);
     for (const std::string& name : registry.unavailable)
       add(Severity::warning, "service_without_instances", fmt::format("no instance is up of '{}'", name),
           "`sluice service show NAME` has their checks; `sluice service remove` removes instances that are gone for "
@@ -305,7 +321,7 @@ struct Finder {
             rollout.service);
     for (const MeshedService& service : registry.meshed) meshed_service(service);
     if (registry.unavailable_count > registry.unavailable.size() ||
-        registry.refusing_count > registry.refusing.size() || registry.crashing_count > registry.crashing.size())
+        registry.refusing_count > registry.refusing.size() || registry.has_more_marked)
       found.push_back(more_services());
     if (registry.are_silent)
       add(Severity::warning, "instances_silent",

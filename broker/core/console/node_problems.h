@@ -13,6 +13,7 @@
 #include "broker/core/console/issuer_state.h"
 #include "broker/core/console/problem.h"
 #include "broker/core/console/user_problems.h"
+#include "broker/core/registry/marked_service.h"
 #include "broker/core/registry/policy_row.h"
 #include "broker/core/registry/rollout.h"
 #include "protocol/base/clock.h"
@@ -56,8 +57,8 @@ struct NodeFacts {
     std::vector<SeenRollout> rollouts = {};
     std::vector<MeshedService> meshed = {};
     std::vector<StandInVersion> stand_ins = {};
-    std::vector<std::string> crashing = {};  ///< the first ones with an instance in a crash loop
-    std::size_t crashing_count = 0;
+    std::vector<MarkedService> marked = {};
+    bool has_more_marked = false;
   };
 
   Nanos uptime{0};

@@ -42,6 +42,8 @@ constexpr std::array kKnownProblems = {
     KnownProblem{"split_without_instances", "services", true, true},
     KnownProblem{"policy_without_instances", "services", true, true},
     KnownProblem{"instances_outside_mesh", "services", false, true},
+    KnownProblem{"instance_unreachable", "services", true, true},
+    KnownProblem{"logs_refused", "services", false, true},
     KnownProblem{"mesh_off", "services", false, true},
     KnownProblem{"rollout_abandoned", "services", false, true},
     KnownProblem{"more_services", "services", false, true},

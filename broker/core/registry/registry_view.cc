@@ -31,8 +31,10 @@ std::string first_address(const Instance& instance) {
 }
 
 /// A supervisor that was killed can't take its mark back.
-bool is_in_crash_loop(const Instance& instance) {
-  return instance.meta.contains(kCrashesMeta) && std::ranges::none_of(instance.checks, [](const InstanceCheck& check) {
+bool reports_a_problem(const Instance& instance) {
+  const auto has = [&](const char* mark) { return instance.meta.contains(mark); };
+  return std::ranges::any_of(kProblemMarks, has) &&
+         std::ranges::none_of(instance.checks, [](const InstanceCheck& check) {
            return check.by == CheckKind::connection && check.status == CheckStatus::critical;
          });
 }
@@ -100,7 +102,7 @@ bool RegistryView::add(const Row& row, const Instance& instance) {
   ++service.by_state[static_cast<std::size_t>(instance.state())];
   if (instance.state() == InstanceState::up) ++service.up_by_version[instance.version];
   if (refuses_a_setting(instance)) ++service.refusing;
-  if (is_in_crash_loop(instance)) ++service.crashing;
+  if (reports_a_problem(instance)) ++service.marked;
   service.census.count(instance.endpoints, instance.state() == InstanceState::up);
   for (const std::string& tag : instance.tags) is_new |= service.tags[tag]++ == 0;
   return is_new;
@@ -121,7 +123,7 @@ bool RegistryView::remove(const Row& row, const Instance& instance) {
   if (instance.state() == InstanceState::up && --service.up_by_version[instance.version] == 0)
     service.up_by_version.erase(instance.version);
   if (refuses_a_setting(instance)) --service.refusing;
-  if (is_in_crash_loop(instance)) --service.crashing;
+  if (reports_a_problem(instance)) --service.marked;
   service.census.count(instance.endpoints, instance.state() == InstanceState::up, -1);
   bool is_gone = false;
   for (const std::string& tag : instance.tags)
@@ -155,6 +157,17 @@ std::optional<std::string> RegistryView::stand_in(std::string_view service) cons
   const auto first = std::ranges::min_element(found->second.up_by_version, {}, rank);
   if (rank(*first) == 0) return std::nullopt;
   return first->first;
+}
+
+void RegistryView::list_marks(const ServiceSummary& service, std::vector<MarkedService>& into) const {
+  constexpr std::size_t kMostTextBytes = 400;
+  std::set<const char*> listed;
+  for_each(instance_keys(service.name), [&](const Row&, const Instance& one) {
+    if (!reports_a_problem(one)) return;
+    for (const char* const mark : kProblemMarks)
+      if (const auto found = one.meta.find(mark); found != one.meta.end() && listed.insert(mark).second)
+        into.push_back({service.name, mark, one.id, found->second.substr(0, kMostTextBytes)});
+  });
 }
 
 void RegistryView::take_policy(const Row& row) {

@@ -12,6 +12,7 @@
 #include <unordered_map>
 
 #include "broker/core/registry/instance.h"
+#include "broker/core/registry/marked_service.h"
 #include "broker/core/registry/policy_row.h"
 #include "broker/core/tables/table_view.h"
 #include "protocol/platform/route_choice.h"
@@ -25,7 +26,7 @@ struct ServiceSummary {
   std::map<std::string, std::uint32_t> tags = {};  ///< the number of instances that have each
   std::uint64_t revision = 0;                      ///< of the last change of an instance or the split
   std::uint32_t refusing = 0;                      ///< the instances that refuse a setting, and are not down
-  std::uint32_t crashing = 0;                      ///< the instances whose supervisor reports a crash loop
+  std::uint32_t marked = 0;                        ///< the instances whose supervisor reports a problem
   MeshCensus census = {};
   std::map<std::string, std::uint32_t> up_by_version = {};
 };
@@ -55,6 +56,10 @@ class RegistryView {
   const Split& split(std::string_view service) const;
   /// A version that gets calls despite its weight 0, because no instance with a weight is up.
   std::optional<std::string> stand_in(std::string_view service) const;
+  /// By the names of their services, in lower case.
+  const std::map<std::string, PolicyRow, std::less<>>& policies() const { return policies_; }
+  /// Appends an entry for each kind of problem that the service's instances report.
+  void list_marks(const ServiceSummary& service, std::vector<MarkedService>& into) const;
   std::size_t check_count(CheckKind kind) const { return checks_[static_cast<std::size_t>(kind)]; }
 
   /// Whether the name of a service ends with a dot and these words, which are in lower case.

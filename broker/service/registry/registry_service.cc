@@ -481,8 +481,8 @@ RegistryStats RegistryService::stats() const {
       stats.stand_ins.push_back({lower, std::move(*version)});
     if (service.refusing != 0 && ++stats.refusing_count <= RegistryStats::kMostServices)
       stats.refusing.push_back(service.name);
-    if (service.crashing != 0 && ++stats.crashing_count <= RegistryStats::kMostServices)
-      stats.crashing.push_back(service.name);
+    if (service.marked != 0 && ++stats.marked_services <= RegistryStats::kMostServices)
+      view_.list_marks(service, stats.marked);
     if (service.by_state[static_cast<std::size_t>(InstanceState::up)] != 0) continue;
     if (++stats.unavailable_count <= RegistryStats::kMostServices) stats.unavailable.push_back(service.name);
   }
