@@ -15,3 +15,10 @@ class MeshPage(PageTest):
         self.ok("service", "register", "pay", "--address", "127.0.0.1:2", "--endpoint", "mesh=3")
         self.ok("auth", "allow", "shop", "--serve", "pay")
         self.page.sees("Callers: anna, shop.", "127.0.0.1:3 (mesh)", without=["takes TLS", "pay-2 on"])
+
+    def test_a_service_with_only_a_policy_is_listed(self):
+        self.ok("service", "policy", "retired", "--deadline", "2s")
+        self.open("services")
+        self.page.sees("retired")
+        self.open("service?name=retired")
+        self.page.sees("Service retired", "2,000 ms")

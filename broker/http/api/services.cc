@@ -178,6 +178,8 @@ void get_service_list(const ApiCallPtr& call) {
     std::map<std::string, ServiceRequests> services;
     for (const auto& [name, service] : call->views.registry(call->caller).services())
       if (call->rights().allows({Resource::service, Operation::describe}, name)) services.try_emplace(name);
+    for (const auto& [name, policy] : call->views.registry(call->caller).policies())
+      if (call->rights().allows({Resource::service, Operation::describe}, name)) services.try_emplace(name);
     const auto is_listed = [&](const std::string& name) { return services.contains(name); };
     for (const auto& subject : list.subjects())
       if (!subject.only_figures()) services[service_of_subject(subject.subject(), is_listed)].add(subject);
@@ -194,7 +196,10 @@ void get_service(const ApiCallPtr& call) {
   const ListPage page(call->given);
   if (call->refuses_arguments() || call->lacks(Resource::service, Operation::describe, lower_cased(name))) return;
   call->console.inspection().subjects(call->caller, name, [call, name, page](const SubjectList& list) {
-    if ((name.empty() || list.subjects_size() == 0) && service_for(*call, Operation::describe, name) == nullptr) return;
+    const bool has_policy = call->views.registry(call->caller).policies().contains(lower_cased(name));
+    if ((name.empty() || list.subjects_size() == 0) && !has_policy &&
+        service_for(*call, Operation::describe, name) == nullptr)
+      return;
     ServiceRequests sums;
     for (const auto& subject : list.subjects()) sums.add(subject);
     JsonText instances = JsonText::list();
