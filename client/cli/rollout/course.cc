@@ -154,7 +154,8 @@ std::string Course::try_to_raise(const Sight& sight, SteadyTime now, Orders& ord
   const std::size_t needed = (old_count_ * *next + 99) / 100, up = count_fresh(rollout_.version, sight.instances);
   if (up < needed)
     return fmt::format("{} % needs {} of {}, but {} {} up", *next, count_of(needed, "instance"), rollout_.version, up,
-                       up == 1 ? "is" : "are");
+                       up == 1 ? "is" : "are") +
+           why_not_up(rollout_.version, sight.instances);
   if (rollout_.percent == 0 && now - since_ < rules_.settle) return "late reports of earlier calls may still arrive";
   orders.raise_to = *next;
   return "the broker has not stored the next step";

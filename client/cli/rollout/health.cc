@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "protocol/platform/agent_marks.h"
+
 namespace sluice::cli::rollout {
 namespace {
 
@@ -42,6 +44,8 @@ std::string Health::look(const std::vector<Instance>& instances, bool has_calls)
         has_calls && last.state == up && (one.state == starting || (one.state == draining && one.drain_reason.empty()));
     known_[one.key] = {one.id, one.state, last.is_earlier, last.has_paused || pauses};
     if (last.has_paused && one.state == up) blame(one.id, "has restarted");
+    if (one.meta.contains(kCrashesMeta) && !last.is_earlier)
+      blame(one.id, "keeps crashing: " + one.meta.at(kCrashesMeta));
     if ((last.is_earlier && !has_calls) || (one.state != down && one.state != suspect)) continue;
     if (last.state == up || (last.state == starting && has_lost_connection(one)))
       blame(one.id, one.state == down ? "is down" : "has fallen silent");
@@ -49,6 +53,13 @@ std::string Health::look(const std::vector<Instance>& instances, bool has_calls)
   for (const auto& [key, last] : before)
     if (last.state == up && (has_calls || !last.is_earlier) && !known_.contains(key)) blame(last.id, "has ended");
   return fault;
+}
+
+std::string why_not_up(const std::string& version, const std::vector<Instance>& instances) {
+  for (const Instance& one : instances)
+    for (const char* const mark : {kCrashesMeta, kWaitsMeta})
+      if (one.version == version && one.meta.contains(mark)) return fmt::format(" ({}: {})", one.id, one.meta.at(mark));
+  return "";
 }
 
 std::vector<Instance> instances_that_count(const std::string& version, ServiceSnapshot service) {

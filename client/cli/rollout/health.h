@@ -24,6 +24,8 @@ class Health {
   std::map<std::string, Known> known_;  ///< by key
 };
 
+/// Quotes the agent of an instance that is not ready, for the end of a sentence. Empty: none has given a reason.
+std::string why_not_up(const std::string& version, const std::vector<Instance>& instances);
 /// Leaves out the instances of other versions that the policy keeps calls from, because the version need not replace them.
 /// If that would leave no such instance up, all stay.
 std::vector<Instance> instances_that_count(const std::string& version, ServiceSnapshot service);

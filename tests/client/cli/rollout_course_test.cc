@@ -5,6 +5,7 @@
 
 #include "client/cli/rollout/course.h"
 #include "protocol/base/random.h"
+#include "protocol/platform/agent_marks.h"
 
 namespace sluice::cli::rollout {
 namespace {
@@ -96,6 +97,17 @@ TEST_F(RolloutCourse, AGoodVersionTakesEachStepInItsTime) {
 TEST_F(RolloutCourse, AVersionThatFailsAllCallsGoesBackWithoutTheLeastCalls) {
   fresh_rate = 1;
   EXPECT_EQ(run(5s), "5 back");
+}
+
+TEST_F(RolloutCourse, ASlowStartWaitsButACrashLoopGoesBack) {
+  sight.instances.resize(8);
+  run(1s);
+  sight.instances.push_back({.key = "new", .id = "new", .version = "2", .state = InstanceState::starting});
+  sight.instances.back().meta[kWaitsMeta] = "nothing listens";
+  EXPECT_EQ(run(5min), "0");
+  EXPECT_NE(notes.find("(new: nothing listens)"), std::string::npos);
+  sight.instances.back().meta[kCrashesMeta] = "exit status 1";
+  EXPECT_EQ(run(1s), "0 back");
 }
 
 TEST_F(RolloutCourse, ManyGoodCallsDoNotHideACollapse) {
