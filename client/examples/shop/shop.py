@@ -18,11 +18,14 @@ import sys
 import time
 import urllib.parse
 import urllib.request
-from typing import Any, Callable, TypeVar
+from typing import Any, Callable, Mapping, TypeVar
 
 HERE = pathlib.Path(__file__).resolve().parent
 PATIENCE_S = 120
 T = TypeVar("T")
+WORKERS = {"billing": "--instances 1 -- shop-billing",
+           "mailer": "--instances 0..4 --backlog mailer --per 10 --on-change restart "
+                     "-- sluice work shop.invoices --queue mailer -- /usr/bin/python3 mailer.py"}
 
 GREETING = """
 The shop is open, and takes two orders a second.
@@ -45,17 +48,17 @@ Try this in a second terminal. docs/start/tour.md explains it, and has more.
 Ctrl-C closes the shop, and removes its data."""
 
 
-def sluice(*words: str) -> str:
+def sluice(*words: str, environment: Mapping[str, str] = os.environ) -> str:
     """Runs a verb as the administrator, and returns its output."""
-    done = subprocess.run(["sluice", "--broker", os.environ["SLUICE_ADMIN_BROKER"], *words], capture_output=True, text=True)
+    done = subprocess.run(["sluice", "--broker", environment["SLUICE_ADMIN_BROKER"], *words], env=environment, capture_output=True, text=True)
     if done.returncode != 0:
         raise OSError(done.stderr)
     return done.stdout
 
 
-def login_of(user: str) -> dict[str, str]:
+def login_of(user: str, environment: Mapping[str, str]) -> dict[str, str]:
     """The file has no secrets. So each user gets one here, in the variables that its clients read."""
-    login = json.loads(sluice("auth", "user", "rotate", user, "--format", "json", "--yes"))
+    login = json.loads(sluice("auth", "user", "rotate", user, "--format", "json", "--yes", environment=environment))
     return {"SLUICE_BROKER": login["line"], "SLUICE_USER": user, "SLUICE_SECRET": login["secret"],
             "OTEL_EXPORTER_OTLP_HEADERS": "authorization=Bearer%20" + login["secret"]}
 
@@ -66,42 +69,52 @@ def free_port() -> int:
 
 
 class Shop:
-    def __init__(self) -> None:
-        if "SLUICE_SANDBOX" not in os.environ:
+    def __init__(self, environment: Mapping[str, str] = os.environ) -> None:
+        if "SLUICE_SANDBOX" not in environment:
             sys.exit("The shop needs a sandbox: run `./dev shop`, or put `sluice sandbox -f shop.yaml --` before the command.")
-        self.directory = pathlib.Path(os.environ["SLUICE_SANDBOX"])
+        self.environment = environment
+        self.directory = pathlib.Path(environment["SLUICE_SANDBOX"])
         self.programs: dict[pathlib.Path, subprocess.Popen[bytes]] = {}  # by the file of their output
-        self.logins = {user: login_of(user) for user in ("front", "orders", "billing", "mailer")}
+        self.logins = {user: login_of(user, environment) for user in ("front", "orders", "billing", "mailer")}
 
-        output = self.start("sluice-gateway --listen 127.0.0.1:0 --otlp 127.0.0.1:0 --stop-delay 0 --stop-timeout 1s", self.logins["front"])
-        ready = self.wait_for("the gateway", lambda: re.search(r"ready listen=(\S+).* otlp=(\S+)\s", output.read_text()))
-        self.gateway, self.otlp = f"http://{ready[1]}", f"http://{ready[2]}"
-
-        self.run_service("billing", "--instances 1 -- shop-billing")
-        self.run_service("mailer", "--instances 0..4 --backlog mailer --per 10 --on-change restart "
-                                   "-- sluice work shop.invoices --queue mailer -- /usr/bin/python3 mailer.py")
+    def open(self) -> "Shop":
+        self.start_gateway()
+        for name, words in WORKERS.items():
+            self.run_service(name, words)
         self.run_orders("1.0.0", "/usr/bin/python3 orders.py")
         self.wait_for("billing", lambda: self.post("/price", "apples"))
+        return self
+
+    def start_gateway(self, flags: str = "", port: int = 0, otlp_port: int = 0) -> subprocess.Popen[bytes]:
+        output = self.start(f"sluice-gateway --listen 127.0.0.1:{port} --otlp 127.0.0.1:{otlp_port} --stop-delay 0 --stop-timeout 1s {flags}",
+                            self.logins["front"])
+        ready = self.wait_for("the gateway", lambda: re.search(r"ready listen=(\S+).* otlp=(\S+)\s", output.read_text()))
+        self.gateway, self.otlp = f"http://{ready[1]}", f"http://{ready[2]}"
+        return self.programs[output]
 
     def start(self, command: str, variables: dict[str, str]) -> pathlib.Path:
         output = self.directory / f"program-{len(self.programs)}.log"
-        inherited = {name: value for name, value in os.environ.items() if not name.startswith(("OTEL_", "SLUICE_ADMIN_"))}
+        inherited = {name: value for name, value in self.environment.items() if not name.startswith(("OTEL_", "SLUICE_ADMIN_"))}
         with output.open("w") as file:
             self.programs[output] = subprocess.Popen(shlex.split(command), cwd=HERE, env=inherited | variables, start_new_session=True,
                                                      stdin=subprocess.DEVNULL, stdout=file, stderr=file)
         return output
 
-    def run_service(self, name: str, words: str) -> None:
-        self.start(f"sluice service run {name} --logs --traces {words}", self.logins[name] | {"OTEL_EXPORTER_OTLP_ENDPOINT": self.otlp})
+    def run_service(self, name: str, words: str) -> subprocess.Popen[bytes]:
+        variables = self.logins[name] | {"OTEL_EXPORTER_OTLP_ENDPOINT": self.otlp}
+        return self.programs[self.start(f"sluice service run {name} --logs --traces {words}", variables)]
 
     def run_orders(self, version: str, program: str) -> None:
         self.run_service("orders", f"--version {version} --instances 1 --port {free_port()} --check tcp --check-every 1 -- {program}")
-        self.wait_for(f"orders {version}", lambda: sluice("service", "resolve", "orders", "--version", version))
+        self.wait_for(f"orders {version}", lambda: sluice("service", "resolve", "orders", "--version", version, environment=self.environment))
+
+    def is_running(self) -> bool:
+        return all(program.poll() is None for program in self.programs.values())
 
     def wait_for(self, what: str, look: Callable[[], T | None]) -> T:
         """Returns the first result of `look` that is not empty."""
         end, failure = time.monotonic() + PATIENCE_S, ""
-        while time.monotonic() < end and all(program.poll() is None for program in self.programs.values()):
+        while time.monotonic() < end and self.is_running():
             try:
                 if found := look():
                     return found
@@ -129,7 +142,7 @@ def write_variables(shop: Shop) -> pathlib.Path:
 
 
 def main() -> None:
-    shop = Shop()
+    shop = Shop().open()
     sluice("service", "route", "orders", "--split", "1.1.0=0")  # the bad release gets no calls until its rollout
     shop.run_orders("1.1.0", "/usr/bin/python3 orders.py --faulty")
     shop.order("13@full.example", "pears")

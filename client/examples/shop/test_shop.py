@@ -13,7 +13,7 @@ from shop import Shop, sluice
 
 @pytest.fixture(scope="session")
 def shop() -> Shop:
-    return Shop()
+    return Shop().open()
 
 
 def billed(topic: str, receipt: dict[str, str]) -> list[Any]:
