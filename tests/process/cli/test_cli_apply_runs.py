@@ -1,7 +1,9 @@
 """Runs of `sluice apply` that are killed, or meet other runs."""
 import base64
 import itertools
+import json
 import signal
+import time
 
 from applying import ApplyTest, HeldApply
 from broker import wait_until
@@ -77,6 +79,20 @@ class Meetings(ApplyTest):
         run.process.send_signal(signal.SIGTERM)
         self.assertEqual((run.finish()[0], list(self.keys())), (130, ["apply/shop/list"]))
 
+    def test_a_run_that_has_lost_its_lock_stops_and_leaves_it(self):
+        run = HeldApply(self, 1, "-f", self.file(FIRST))
+        renewal = time.monotonic() + 5
+        self.ok("config", "import", "-", given=json.dumps([{"key": "apply/shop/lock", "flags": 0, "value": "LSAxIDA="}]).encode())
+        wait_until(lambda: time.monotonic() > renewal, "the lock's renewal is due")
+        status, said = run.finish()
+        self.assertIn("another run has taken apply/shop/lock", said)
+        self.assertEqual((status, list(self.keys())), (1, ["apply/shop/list", "apply/shop/lock"]))
+
+    def test_the_lock_is_no_change(self):
+        self.apply(FIRST)
+        wait_until(lambda: "s/a" in self.sluice("changes"), "the setting is listed")
+        self.assertNotIn("apply/shop/lock", self.sluice("changes"))
+
     def test_one_of_two_racing_owners_wins(self):
         late = HeldApply(self, 1, "-f", self.file(FIRST, "a"))
         self.apply(SECOND, owner="b")
@@ -110,6 +126,10 @@ class Cluster(NodesTest):
         wait_until(lambda: succeeds(nodes[1], BEFORE, "apply"), "the first file is applied", 60)
         wait_until(lambda: succeeds(nodes[2], AFTER, "apply", *FLAGS.split()), "the second file is applied", 60)
         wait_until(lambda: succeeds(nodes[0], AFTER, "diff"), "no difference is left")
+        wait_until(lambda: self.run_cli("group", "reset", "readers", "--topic", "X.a", "--to", "start").status == 0, "the group exists")
+        for node in nodes:
+            wait_until(lambda: "a consumer group has this name" in self.run_cli(
+                "diff", "-f", "-", "--broker", str(node.data), given=b"owner: other\nqueues: {readers: }").err, "the clash is found before a write")
 
     def test_a_node_without_a_majority_does_not_say_that_all_is_applied(self):
         self.node = self.machine()

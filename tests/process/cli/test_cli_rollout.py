@@ -1,6 +1,7 @@
 """`sluice rollout` without calls: its state, its commands, and the ways in which it ends."""
 import json
 import pathlib
+import shlex
 import signal
 import subprocess
 
@@ -77,6 +78,17 @@ class RolloutEnds(RolloutTest):
         self.ok("service", "remove", "orders", "v1.4.2")
         rollout.ends(1, "No instance with a weight is up")
 
+    def test_the_advice_leads_back_from_a_version_that_has_passed_and_died(self):
+        Rollout(self, f"{QUICK} --steps 100").ends(0)
+        self.ok("service", "remove", "orders", "v1.5.0")
+        deploy = "-- sluice service register orders --address 127.0.0.1:1 --id again --version 1.4.2"
+        Rollout(self, deploy, "1.4.2").ends(1, "run: sluice service route orders --split 1.4.2=100")
+        self.ok("service", "remove", "orders", "v1.4.2")
+        line = Rollout(self, deploy, "1.4.2").ends(1).err.partition("run: ")[2]
+        for command in line.split("&&"):
+            self.ok(*shlex.split(command)[1:])
+        self.assertEqual((self.split(), self.states("orders")), ("1.4.2=100, *=0", {"again": "up"}))
+
     def test_a_misspelled_version_gets_no_calls(self):
         Rollout(self, f"{STAYS} -- {binary()} service register orders --address 127.0.0.1:1 --version 2", "v2").ends(3, "the version 2 instead of v2")
         self.assertEqual(self.split(), "v2=0, 2=0, *=100")
@@ -94,6 +106,9 @@ class RolloutState(ConsoleSetUp, RolloutTest):
         Rollout(self, QUICK, "1.6").ends(1, "`sluice rollout orders 1.5.0` continues it")
         Rollout(self, "--abort", "1.6").ends(1, "has the version 1.5.0")
         self.assertIn("rollout: 1.5.0 at 25 %", self.ok("service", "show", "orders").lines())
+        status = self.run_cli("status", "--output", "json").json()
+        self.assertEqual(status["rollouts"], [{"service": "orders", "version": "1.5.0", "percent": 25}])
+        self.assertNotIn("orders", [one["subject"] for one in status["problems"]])
         for shown in (self.ok("service", "list", "--output", "json").json()[0], self.api_of(self.node).read("service", name="orders")):
             self.assertEqual(shown["rollout"], {"version": "1.5.0", "percent": 25})
         wait_until(lambda: 'sluice_rollout_share{service="orders",version="1.5.0"} 0.25' in probe(self.node.metrics_address, "/metrics")[1], "the metric")
@@ -125,6 +140,27 @@ class RolloutState(ConsoleSetUp, RolloutTest):
         gate.touch()
         self.assertRegex(Rollout(self, flags).ends(0).lines()[0], "^25 %  passed")
         self.assertEqual(self.split(), DONE)
+
+
+class RejectedVersions(ConfigTest):
+    def problems(self):
+        return [one["text"] for one in self.run_cli("status", "--output", "json").json()["problems"] if one["code"] == "split_without_instances"]
+
+    def test_they_come_last_in_dns_and_for_requests_and_the_status_says_so(self):
+        for version in "123":
+            self.ok("service", "register", "orders", "--address", f"127.0.0.{version}:1", "--id", version, "--version", version)
+        self.assertEqual(len(self.short("orders.service.sluice")), 3)
+        servers = {version: self.start("reply", "stock.get", "--command", f"printf {version}", "--service", "stock", "--version", version) for version in "123"}
+        wait_until(lambda: len({one["version"] for one in self.ok("service", "requests", "--output", "json").json()} & set("123")) == 3, "all serve")
+        for service in ("orders", "stock"):
+            self.ok("service", "route", service, "--split", "3=0", "--split", "2=100")
+        for version in "213":
+            wait_until(lambda: [f"'{version}'" in text for text in self.problems()] == ([] if version == "2" else [True, True]), "the problems fit")
+            self.assertEqual(self.short("orders.service.sluice"), [f"127.0.0.{version}"])
+            self.assertEqual({self.ok("request", "stock.get", "").out.decode().strip() for _ in range(4)}, {version})
+            self.ok("service", "remove", "orders", version)
+            servers[version].terminate()
+            servers[version].wait()
 
 
 class RolloutWithoutBroker(RolloutTest):

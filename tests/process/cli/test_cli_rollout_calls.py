@@ -52,6 +52,16 @@ class RolloutOfHiddenFailures(RolloutSetUp, GatewayTest):
         call = self.follow_advice(Rollout(self).ends(3, "calls failed")).json_lines()[0]
         self.assertEqual((call["status"], call["version"], call["retried_from"][0]["version"]), (200, "1.4.2", "1.5.0"))
 
+    def test_a_version_that_answers_404_goes_back_and_gets_no_retry(self):
+        self.serve_calls(a_second=30)
+        self.new.says("/orders", FAILURE.replace(b"500", b"404"))
+        done = Rollout(self, "--steps 50 --each 5s --min-calls 30").ends(3, "got a client error (4xx); 1.4.2: 0 of")
+        self.assertEqual({one["status"] for one in self.follow_advice(done).json_lines()}, {404})
+        wait_until(lambda: all(self.gateways[0].get("/orders").status == 200 for _ in range(30)), "the gateway has the split")
+        self.old.says("/orders/cut", b"")
+        self.assertEqual(self.gateways[0].get("/orders/cut").status, 502)
+        self.assertEqual([one.seen.count(("GET", "/orders/cut")) for one in (self.old, self.new)], [2, 0])
+
     def test_calls_that_hang_count_before_they_end(self):
         self.serve_calls(a_second=10)
         self.route("orders", service="orders", deadline_ms=300_000)
@@ -73,6 +83,24 @@ class RolloutWithoutRoutes(RolloutSetUp, GatewayTest):
         done = rollout.ends(3, "3 of 3 calls failed")
         self.assertEqual(done.lines()[-1], "      1.5.0 gets no calls any more.  next: sluice trace --service orders --version 1.5.0 --errors")
         self.assertIn(otlp.trace_id(next(ids) - 1), self.follow_advice(done).out.decode())
+
+    def test_the_spans_of_health_checks_are_no_evidence_but_those_with_4xx_are(self):
+        receiver, checked, parents = otlp.start(self), self.service("checked"), []
+        checked.scripts["/health"] = lambda call: parents.append(call.headers["traceparent"])
+        self.ok("service", "register", "other", "--address", f"127.0.0.1:{checked.port}", "--check", "/health", "--check-every", "1")
+        wait_until(lambda: parents, "a check")
+        self.assertRegex(str(parents[0]), "^00-[0-9a-f]{32}-[0-9a-f]{16}-00$")
+        self.register("1.4.2", "1.5.0")
+        sound = otlp.traces("orders", [otlp.span(1, 1, kind=otlp.SERVER)] * 100, version="1.4.2")
+        receiver.export(sound)
+        rollout = Rollout(self).says("gets 5 %")
+        receiver.export(sound)
+        spans = [otlp.span(parents[0][3:35], 1, kind=otlp.SERVER), otlp.span(1, 1, "/grpc.health.v1.Health/Check", kind=otlp.SERVER)]
+        spans += [otlp.span(1, 1, kind=otlp.SERVER, attributes=one) for one in (
+            {"user_agent.original": "Consul Health Check"}, {"http.user_agent": "kube-probe/1.31"},
+            {"http.response.status_code": 401}, {"http.status_code": "404"}, {"rpc.grpc.status_code": 16})]
+        receiver.export(otlp.traces("orders", spans * 3, version="1.5.0"))
+        rollout.ends(3, "9 of 9 calls got a client error")
 
     def test_requests(self):
         self.start("reply", "orders.price", "--echo", "--register", "--version", "1.4.2")

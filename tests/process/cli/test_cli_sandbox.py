@@ -117,6 +117,12 @@ class Sandbox(CliTest):
                            "-f", "-", "-f", self.file, "--as", "billing", given=other.encode())
         self.assertEqual(done.status, 0, done.err)
 
+    def test_each_owner_keeps_its_things(self):
+        other = self.scratch / "stats.yaml"
+        other.write_text("owner: stats\nqueues: {counter: {topics: [shop.orders]}}")
+        done = self.script(f'export SLUICE_BROKER="$SLUICE_ADMIN_BROKER"; sluice diff -f "{other}" && sluice diff -f "{self.file}"', "-f", other, "-f", self.file)
+        self.assertEqual(done.status, 0, done.out.decode() + done.err)
+
     def test_its_small_journal_takes_large_records(self):
         done = self.script("sluice topic create big --set max.message.bytes=20MiB && sluice produce big --whole", given=os.urandom(17 << 20))
         self.assertEqual(done.status, 0, done.err)
