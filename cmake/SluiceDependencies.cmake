@@ -39,6 +39,7 @@ if(SLUICE_BROKER)
   pkg_check_modules(LDNS REQUIRED IMPORTED_TARGET ldns)
   pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2)
   find_library(CJOSE_LIBRARY cjose REQUIRED)  # its .pc file requires jansson's, which Debian's package does not bring
+  find_library(CURL_LIBRARY curl REQUIRED)  # the flavour with OpenSSL, because it shares our CAs
   pkg_check_modules(URIPARSER REQUIRED IMPORTED_TARGET liburiparser)
   find_library(LLHTTP_LIBRARY llhttp)
   if(LLHTTP_LIBRARY)

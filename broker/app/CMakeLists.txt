@@ -1,7 +1,7 @@
 # The node is a library, so that tests can build whole nodes from their own seams.
 sluice_library(sluice_app PCH service EXCLUDE main.cc program.cc
   DEPENDS sluice_peer sluice_kafka_listener sluice_native_listener sluice_http_api sluice_console tomlplusplus::tomlplusplus
-          sluice_process PkgConfig::PROMETHEUS
+          sluice_curl sluice_process PkgConfig::PROMETHEUS
   FAST thread_turn.cc
   PLAIN "settings directory")
 sluice_library(sluice_program LEVEL plain FILES program.cc DEPENDS sluice_app sluice_pages sluice_allocator PRIVATE CLI11::CLI11)

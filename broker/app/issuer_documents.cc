@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "protocol/transport/net/tls.h"
-#include "protocol/transport/web/fetch.h"
+#include "protocol/transport/web/curl/curl_fetcher.h"
 
 namespace sluice::broker {
 namespace {
@@ -13,8 +13,8 @@ namespace {
 /// Reading the system's CAs takes tens of milliseconds, so fetches share them for this time.
 constexpr Nanos kSystemTrustLasts = std::chrono::minutes(5);
 
-Result<std::string> document_in(Result<web::Fetched> answer) {
-  if (!answer) return fail(std::move(answer.error()));
+Result<std::string> document_in(web::FetchOutcome answer) {
+  if (!answer) return fail(Errc::io_error, std::move(answer.error().message));
   if (answer->status == 200) return std::move(answer->body);
   const bool needs_login = answer->status == 401 || answer->status == 403;
   return fail(Errc::io_error, fmt::format("the answer has the status {}{}", answer->status,
@@ -34,8 +34,8 @@ class IssuerDocuments {
       done(fail(request.error()));
       return nullptr;
     }
-    if (!network_) network_ = std::make_unique<web::LoopNetwork>(loop_);
-    return web::fetch(*network_, std::move(*request), [done = std::move(done)](Result<web::Fetched> answer) mutable {
+    if (!fetcher_) fetcher_ = web::make_curl_fetcher(loop_);
+    return fetcher_->fetch(std::move(*request), [done = std::move(done)](web::FetchOutcome answer) mutable {
       done(document_in(std::move(answer)));
     });
   }
@@ -57,7 +57,7 @@ class IssuerDocuments {
   }
 
   EventLoop& loop_;
-  std::unique_ptr<web::LoopNetwork> network_;
+  std::unique_ptr<web::Fetcher> fetcher_;
   Result<std::shared_ptr<TlsClient>> system_;
   SteadyTime system_until_{0};
 };

@@ -4,7 +4,7 @@ sluice_library(sluice_gateway LEVEL fast EXCLUDE program
   DEPENDS sluice_gateway_definitions sluice_gateway_exports sluice_client sluice_core sluice_images sluice_sasl sluice_telemetry sluice_web
   FAST "base logins metering visits routing"
   SMALL "otlp registry" ". alerts webhooks streams/topic_survey.cc targets/backend.cc targets/cloud_events.cc targets/mesh_identity.cc")
-sluice_program(sluice-gateway FILES program UNITS program/flags.cc DEPENDS sluice_gateway sluice_process sluice_allocator CLI11::CLI11 PkgConfig::PROMETHEUS)
+sluice_program(sluice-gateway FILES program UNITS program/flags.cc DEPENDS sluice_gateway sluice_curl sluice_process sluice_allocator CLI11::CLI11 PkgConfig::PROMETHEUS)
 include(GNUInstallDirs)
 set(manual ${PROJECT_BINARY_DIR}/sluice-gateway.8)
 add_custom_command(TARGET sluice-gateway POST_BUILD COMMAND sluice-gateway __manual ${manual} VERBATIM)

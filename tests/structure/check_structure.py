@@ -56,7 +56,7 @@ PARTS = {
 PART_LEVEL = {f"{folder}/{part}": level for folder, order in PARTS.items() for level, parts in enumerate(order) for part in parts}
 ALONE = {"raft.h": "broker/raft", "asio.hpp": "protocol/transport/net", "asio/": "protocol/transport/net", "liburing.h": "storage/io",
          "openssl/ssl.h": "protocol/transport/net",
-         "CLI/": ("broker/app", "client/gateway", "client/cli"), "cjose/": "protocol/sasl",
+         "CLI/": ("broker/app", "client/gateway", "client/cli"), "cjose/": "protocol/sasl", "curl/": "protocol/transport/web",
          "nlohmann/": ("protocol/sasl", "protocol/gateway", "broker/core", "broker/app", "broker/http", "client/images", "client/gateway", "client/agent", "client/cli"),
          "toml++/": "broker/app",
          "prometheus/": ("broker/http", "client/gateway"), "re2/": ("broker/core", "broker/service", "broker/http"),

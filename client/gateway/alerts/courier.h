@@ -9,21 +9,23 @@ namespace sluice::gateway::alerts {
 
 class Courier {
  public:
-  Courier(web::Network& network, Receiver receiver, std::string machine)
-      : network_(network), receiver_(std::move(receiver)), machine_(std::move(machine)) {}
+  Courier(web::Fetcher& fetcher, Receiver receiver, std::string machine)
+      : fetcher_(fetcher), receiver_(std::move(receiver)), machine_(std::move(machine)) {}
   Courier(const Courier&) = delete;
   Courier& operator=(const Courier&) = delete;
 
   /// `done` comes within 10 seconds, and never inside this call.
   void post(const std::vector<Alert>& alerts, UniqueFunction<void(base::Result<void>)> done);
-  bool is_busy() const { return fetch_ != nullptr; }
+  /// Also during the wait that a receiver's Retry-After has asked for, of an hour at most.
+  bool is_busy() const { return fetch_ != nullptr || fetcher_.clock().steady() < wait_ends_; }
   const Receiver& receiver() const { return receiver_; }
 
  private:
-  web::Network& network_;
+  web::Fetcher& fetcher_;
   const Receiver receiver_;
   const std::string machine_;
   std::string body_;
+  SteadyTime wait_ends_{0};
   web::FetchHandle fetch_;
 };
 

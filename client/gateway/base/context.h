@@ -15,6 +15,7 @@
 #include "protocol/base/lifetime.h"
 #include "protocol/base/random.h"
 #include "protocol/gateway/names.h"
+#include "protocol/transport/web/fetch.h"
 #include "protocol/transport/web/ip_address.h"
 #include "protocol/transport/web/network.h"
 
@@ -46,6 +47,7 @@ struct Options {
   std::vector<std::string> listen = {};       ///< URLs; the gateway registers the first one
   std::vector<std::string> otlp_listen = {};  ///< URLs
   std::vector<web::IpRange> trusted_proxies = {}, webhook_allow = {};
+  bool webhook_trust_proxy = false;
   std::string webhook_ca_file = {};  ///< empty: the system's CAs
   Millis trust_stale = std::chrono::hours(1);
   bool access_log = true;
@@ -63,9 +65,9 @@ class Mailbox {
 
 /// The real ones are in client/gateway/program. They outlive the gateway.
 struct Seams {
-  /// To services, and to the receivers of webhooks. So a receiver's slow name service delays no service.
-  web::Network &inside, &outside;
-  Random& random;  ///< nobody must be able to guess its numbers
+  web::Network& inside;   ///< to services
+  web::Fetcher& outside;  ///< to the receivers of webhooks and alerts. Their slow name service delays no service
+  Random& random;         ///< nobody must be able to guess its numbers
   std::shared_ptr<Mailbox> mailbox;
 };
 

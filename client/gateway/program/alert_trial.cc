@@ -8,13 +8,14 @@
 
 #include "client/gateway/alerts/courier.h"
 #include "protocol/transport/net/event_loop.h"
+#include "protocol/transport/web/curl/curl_fetcher.h"
 
 namespace sluice::gateway {
 
 base::Result<void> try_alerts(const Flags& flags) {
   std::signal(SIGPIPE, SIG_IGN);
   broker::EventLoop loop{{.spin = {}}};
-  web::LoopNetwork network(loop);
+  const auto fetcher = web::make_curl_fetcher(loop);
   const alerts::Alert alert{.code = "test",
                             .severity = alerts::Severity::notice,
                             .text = "somebody has run `sluice-gateway --alert-test`",
@@ -25,7 +26,7 @@ base::Result<void> try_alerts(const Flags& flags) {
   std::size_t awaited = flags.alerts.receivers.size();
   loop.post([&] {
     for (const alerts::Receiver& receiver : flags.alerts.receivers)
-      couriers.emplace_back(network, receiver, flags.options.machine)
+      couriers.emplace_back(*fetcher, receiver, flags.options.machine)
           .post({alert}, [&](const base::Result<void>& outcome) {
             if (outcome)
               std::puts((receiver.name + " has taken the alert").c_str());

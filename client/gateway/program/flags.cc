@@ -74,6 +74,19 @@ Take into_ranges(std::vector<web::IpRange>& list) {
     return {};
   };
 }
+
+Take into_webhook_allow(Options& options) {
+  return [&options](std::string_view value) -> base::Result<void> {
+    do {
+      const std::string_view item = web::take_item(value);
+      if (item == "proxy")
+        options.webhook_trust_proxy = true;
+      else if (auto taken = into_ranges(options.webhook_allow)(std::string(item)); !taken)
+        return taken;
+    } while (!value.empty());
+    return {};
+  };
+}
 Take into_duration(Millis& duration) {
   return [&duration](const std::string& value) -> base::Result<void> {
     if (!parse_duration(value))
@@ -132,8 +145,10 @@ std::vector<FlagRow> rows_of(Flags& flags, std::string& broker) {
        into_ranges(options.trusted_proxies)},
       {"--trust-stale", "DURATION", "how long logins go on while the broker is away [1h]",
        into_duration(options.trust_stale)},
-      {"--webhook-allow", "CIDR", "private addresses that webhooks may reach, also by plain http; may be repeated",
-       into_ranges(options.webhook_allow)},
+      {"--webhook-allow", "CIDR",
+       "private addresses that webhooks may reach, also by plain http; `proxy` leaves host names to the proxy of "
+       "HTTPS_PROXY; may be repeated",
+       into_webhook_allow(options)},
       {"--webhook-ca-file", "FILE",
        "the CAs (PEM) that sign the certificates of webhooks' receivers [those of the system]",
        into_text(options.webhook_ca_file)},

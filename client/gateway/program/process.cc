@@ -98,7 +98,8 @@ base::Result<void> Process::run() {
 void Process::begin_alerts() {
   if (flags_.alerts.receivers.empty()) return;
   flags_.options.alerts_id = fmt::format("{:016x}", front_.random.next());
-  alerter_ = alerts::Alerter::make(flags_.alerts, flags_.options, {inside_, outside_, front_.random, loop_}, problems_);
+  alerter_ =
+      alerts::Alerter::make(flags_.alerts, flags_.options, {inside_, *outside_, front_.random, loop_}, problems_);
 }
 
 void Process::connect(Client& into, const std::string& job) {
@@ -143,7 +144,7 @@ void Process::on_connected() {
     std::puts(ready_line_.c_str());
     std::fflush(stdout);
   };
-  front_.gateway = Gateway::make(flags_.options, {inside_, outside_, front_.random, loop_}, clients_, problems_,
+  front_.gateway = Gateway::make(flags_.options, {inside_, *outside_, front_.random, loop_}, clients_, problems_,
                                  server_, {say_ready, [this](std::string why) { give_up(std::move(why)); }});
 }
 

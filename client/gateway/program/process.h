@@ -16,6 +16,7 @@
 #include "client/gateway/program/flags.h"
 #include "client/gateway/visits/refusal.h"
 #include "protocol/sasl/crypto.h"
+#include "protocol/transport/web/curl/curl_fetcher.h"
 
 namespace sluice::gateway {
 
@@ -80,7 +81,8 @@ class Process {
 
   Flags flags_;
   const std::shared_ptr<Loop> loop_ = std::make_shared<Loop>();
-  web::LoopNetwork inside_{loop_->events}, outside_{loop_->events};
+  web::LoopNetwork inside_{loop_->events};
+  const std::unique_ptr<web::Fetcher> outside_ = web::make_curl_fetcher(loop_->events);
   std::optional<broker::TlsServer> tls_, tls_with_certificates_;
   Problems problems_;
   std::deque<ProblemSlot> certificate_problems_;

@@ -5,10 +5,7 @@
 
 namespace sluice::gateway {
 
-Outlet::Outlet(const Context& context)
-    : context_(context),
-      memory_(context.options.bounds.held_bytes),
-      pool_(context.seams.outside, {.check = std::bind_front(&Outlet::check, this)}) {}
+Outlet::Outlet(const Context& context) : context_(context), memory_(context.options.bounds.held_bytes) {}
 
 void Outlet::prepare(const web::Url& url, std::function<void(const Result<void>&)> done) {
   if (url.https && !tls_) {
@@ -36,31 +33,36 @@ void Outlet::look_up(const ClusterInfo& cluster, std::function<void(const Result
       names, life_.guard([this, nodes = cluster.nodes, done = std::move(done)](broker::HostResolver::Found found) {
         for (const NodeInfo& node : nodes)
           if (!found[node.host].empty()) brokers_[node.id] = found[node.host];
-        brokers_fresh_until_ = context_.clock.steady() + std::chrono::seconds(30);
+        brokers_fresh_until_ = context_.clock.steady() + std::chrono::seconds(1);
+        passed_.clear();
         done({});
       }));
 }
 
-base::Result<void> Outlet::check(const web::Origin& origin, const web::IpAddress& address) const {
+base::Result<void> Outlet::check(bool https, const web::IpAddress& address) {
+  if (https && passed_.contains(address)) return {};
   const auto is_ours = [this](const web::IpAddress& reached) {
     for (const auto& [node, texts] : brokers_)
       for (const std::string& text : texts)
         if (web::IpAddress::parse(text) == reached) return true;
-    return context_.seams.outside.resolver().is_own(reached.text());
+    return context_.seams.inside.resolver().is_own(reached.text());
   };
-  return check_receiver(address, origin.tls != nullptr, context_.options.webhook_allow, is_ours);
+  auto checked = check_receiver(address, https, context_.options.webhook_allow, is_ours);
+  if (checked && https) passed_.insert(address);
+  return checked;
 }
 
 web::FetchHandle Outlet::post(const web::Url& url, web::Fields fields, std::string_view body, web::FetchDone done) {
-  return web::fetch(pool_,
-                    {.url = url,
-                     .tls = tls_,
-                     .most_body_bytes = 0,
-                     .timeout = std::chrono::seconds(15),
-                     .method = "POST",
-                     .fields = std::move(fields),
-                     .body = body},
-                    std::move(done));
+  return context_.seams.outside.fetch(
+      {.url = url,
+       .tls = tls_,
+       .most_body_bytes = 0,
+       .timeout = std::chrono::seconds(15),
+       .method = "POST",
+       .fields = std::move(fields),
+       .body = body,
+       .guard = {std::bind_front(&Outlet::check, this, url.https), url.https && context_.options.webhook_trust_proxy}},
+      std::move(done));
 }
 
 std::optional<Budget::Share> Outlet::reserve(std::size_t bytes) const {

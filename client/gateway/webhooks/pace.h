@@ -9,8 +9,6 @@
 
 namespace sluice::gateway {
 
-/// The wait that a field Retry-After asks for, in seconds or as a date (RFC 9110), within 10 hours. Other text gives 0.
-Millis asked_wait(std::string_view retry_after, WallTime now);
 /// The pause behind this attempt, by a queue's setting `backoff`.
 Millis backoff_behind(std::string_view setting, std::uint32_t attempt);
 

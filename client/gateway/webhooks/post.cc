@@ -1,5 +1,6 @@
 #include "client/gateway/webhooks/post.h"
 
+#include "client/gateway/base/retry_after.h"
 #include "client/gateway/webhooks/pace.h"
 #include "client/gateway/webhooks/post_fields.h"
 #include "protocol/base/log.h"
@@ -7,7 +8,7 @@
 namespace sluice::gateway {
 namespace {
 
-Attempt attempt_of(const base::Result<web::Fetched>& answer) {
+Attempt attempt_of(const web::FetchOutcome& answer) {
   using Kind = Attempt::Kind;
   constexpr std::size_t kMostErrorBytes = 160;
   if (answer && answer->status / 100 == 2) return {Kind::delivered};
@@ -17,7 +18,11 @@ Attempt attempt_of(const base::Result<web::Fetched>& answer) {
                         answer->status / 100 == 3 ? ", and webhooks follow no redirect" : "")};
   std::string error = answer.error().message.substr(0, kMostErrorBytes);  // it may quote a certificate
   std::ranges::replace_if(error, [](unsigned char c) { return c < ' ' || c > '~'; }, '?');
-  return {answer.error().code == Errc::unauthorized ? Kind::refused_address : Kind::failed, std::move(error)};
+  if (answer.error().cause == web::FetchFailure::Cause::unchecked_name)
+    error +=
+        ". If the proxy needs the name, and refuses inner addresses, start each gateway with --webhook-allow proxy";
+  return {answer.error().cause == web::FetchFailure::Cause::guarded ? Kind::refused_address : Kind::failed,
+          std::move(error)};
 }
 
 }  // namespace
@@ -27,11 +32,10 @@ void Post::send(Outlet& outlet, const web::Url& url, const Cleared& cleared, Eve
   const std::string_view body = record().value.value_or("");
   web::Fields fields = content_fields(record().headers(), body);
   add_signature(fields, webhook_id(cleared.topic_id, job_.unique_id()), context_->clock.wall(), body, cleared.secrets);
-  fetch_ = outlet.post(url, std::move(fields), body,
-                       [this](const base::Result<web::Fetched>& answer) { on_answer(answer); });
+  fetch_ = outlet.post(url, std::move(fields), body, [this](const web::FetchOutcome& answer) { on_answer(answer); });
 }
 
-void Post::on_answer(const base::Result<web::Fetched>& answer) {
+void Post::on_answer(const web::FetchOutcome& answer) {
   const Attempt attempt = attempt_of(answer);
   events_.tried(attempt);
   if (attempt.kind == Attempt::Kind::gone) return pause_queue();

@@ -34,7 +34,7 @@ class Post {
   void send(Outlet& outlet, const web::Url& url, const Cleared& cleared, Events events);
 
  private:
-  void on_answer(const base::Result<web::Fetched>& answer);
+  void on_answer(const web::FetchOutcome& answer);
   void pause_queue();
   void retry(const std::string& reason, Millis asked);
   void end() { std::exchange(events_.ended, nullptr)(); }

@@ -112,6 +112,11 @@ class TlsClient {
   UniqueFunction<void()> connect(EventLoop& loop, std::unique_ptr<Stream> stream, const std::string& host,
                                  UniqueFunction<void(Result<std::unique_ptr<Stream>>)> done) const;
 
+  /// Gives another library's SSL_CTX these CAs, and the same least version and strength. Not for `pin` or `anybody`.
+  bool lend_trust(void* ssl_context) const;
+  /// Continues "the certificate" for such a library's verify result. Without an error there, the name was wrong.
+  std::string objection(long verify_result, const std::string& host) const;
+
   struct Context;  ///< only this folder sees it
   explicit TlsClient(std::shared_ptr<Context> context) : context_(std::move(context)) {}
 

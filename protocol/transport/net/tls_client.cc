@@ -54,15 +54,13 @@ bool is_about_the_ca(long verdict) {
   }
 }
 
-std::string why_not_accepted(const SSL* ssl, const TlsTrust& trust, const std::string& host) {
-  const long verdict = SSL_get_verify_result(ssl);
+std::string why_not_accepted(long verdict, const X509* certificate, const TlsTrust& trust, const std::string& host) {
   switch (verdict) {
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
       return fmt::format("does not name '{}'. Use a name that it has, or {}", host,
-                         openssl::is_from_own_ca(sk_X509_value(SSL_get_peer_cert_chain(ssl), 0))
-                             ? "add this one to the broker's tls.names"
-                             : "get a certificate with this name");
+                         openssl::is_from_own_ca(certificate) ? "add this one to the broker's tls.names"
+                                                              : "get a certificate with this name");
     case X509_V_ERR_CERT_HAS_EXPIRED: return "has expired. Renew it, or correct this machine's clock";
     case X509_V_ERR_CERT_NOT_YET_VALID: return "is not valid yet. Compare the clocks of both machines";
     case X509_V_ERR_INVALID_PURPOSE: return "is not for servers. Get one with the extended key usage serverAuth";
@@ -151,7 +149,9 @@ class TlsClientSide final : public TlsSide {
     const std::string reason = openssl::take_error();
     if (SSL_get_verify_result(ssl) != X509_V_OK && context_->trust.kind != TlsTrust::Kind::anybody)
       return {Errc::config,
-              fmt::format("the certificate of {} {}", peer_, why_not_accepted(ssl, context_->trust, host_)),
+              fmt::format("the certificate of {} {}", peer_,
+                          why_not_accepted(SSL_get_verify_result(ssl), sk_X509_value(SSL_get_peer_cert_chain(ssl), 0),
+                                           context_->trust, host_)),
               base::shared({cause_of_refusal(ssl, context_->trust)})};
     const auto detail = base::shared({base::Cause::tls_handshake});
     if (code == SSL_R_WRONG_VERSION_NUMBER || code == SSL_R_PACKET_LENGTH_TOO_LONG)
@@ -209,6 +209,21 @@ Result<std::shared_ptr<TlsClient>> TlsClient::make(const TlsTrust& trust, std::s
   }
   ERR_clear_error();
   return std::make_shared<TlsClient>(std::move(context));
+}
+
+bool TlsClient::lend_trust(void* ssl_context) const {
+  auto* const other = static_cast<SSL_CTX*>(ssl_context);
+  const SSL_CTX* const own = context_->ssl.get();
+  SSL_CTX_set_security_level(other, SSL_CTX_get_security_level(own));
+  SSL_CTX_set_options(other, SSL_OP_NO_RENEGOTIATION | SSL_OP_IGNORE_UNEXPECTED_EOF);
+  return SSL_CTX_set_min_proto_version(other, TLS1_2_VERSION) == 1 &&
+         X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(other), X509_V_FLAG_PARTIAL_CHAIN) == 1 &&
+         SSL_CTX_ctrl(other, SSL_CTRL_SET_VERIFY_CERT_STORE, 1, SSL_CTX_get_cert_store(own)) == 1;
+}
+
+std::string TlsClient::objection(long verify_result, const std::string& host) const {
+  return why_not_accepted(verify_result > X509_V_ERR_UNSPECIFIED ? verify_result : X509_V_ERR_HOSTNAME_MISMATCH,
+                          nullptr, context_->trust, host);
 }
 
 UniqueFunction<void()> TlsClient::connect(EventLoop& loop, std::unique_ptr<Stream> stream, const std::string& host,

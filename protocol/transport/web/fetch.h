@@ -1,25 +1,38 @@
-// One request with a whole body, and its whole answer. It follows no redirect.
-// Thread safety: the loop's thread. Owner: protocol/transport/web.
+// The seam for requests to the outside: one request with a whole body, and its whole answer. No redirect is followed.
+// The real Fetcher is in curl/, and the simulator has another one.
+// Thread safety: the loop's thread. A Fetcher outlives its fetches. Owner: protocol/transport/web.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 
-#include "protocol/transport/web/network.h"
+#include "protocol/base/clock.h"
+#include "protocol/transport/web/ip_address.h"
 #include "protocol/transport/web/url.h"
+
+namespace sluice::broker {
+class TlsClient;
+}
 
 namespace sluice::web {
 
-class Pool;
+struct AddressGuard {
+  /// Gets each address of the host, and one error refuses the host. The request goes only to an address that has passed,
+  /// also through a proxy. Empty: all addresses pass.
+  std::function<Result<void>(const IpAddress&)> check = {};
+  bool trusts_proxy = false;  ///< a proxy may look the host's name up, and `check` then sees no address
+};
 
 struct FetchRequest {
   Url url;
-  std::shared_ptr<const broker::TlsClient> tls = {};  ///< https needs it
+  std::shared_ptr<const broker::TlsClient> tls = {};  ///< https needs its CAs
   std::size_t most_body_bytes = 256U << 10;           ///< of the answer; 0: only the head counts
   Nanos timeout = std::chrono::seconds(10);           ///< for everything
   std::string method = "GET";
   Fields fields = {};          ///< without Host and the framing
   std::string_view body = {};  ///< it must outlive the fetch
+  AddressGuard guard = {};
 };
 
 struct Fetched {
@@ -28,14 +41,35 @@ struct Fetched {
   std::string body = {};
 };
 
-/// Errors: timed_out, too_large, and those of a Call.
-using FetchDone = UniqueFunction<void(Result<Fetched>)>;
-/// Its destruction cancels the fetch.
+struct FetchFailure {
+  enum class Cause : std::uint8_t {
+    unknown_name,
+    unchecked_name,  ///< a proxy might know the name, but the guard does not trust it
+    guarded,         ///< AddressGuard::check has refused an address
+    proxy,           ///< the message has no part of the request's URL
+    refused,         ///< nothing listens at the port
+    certificate,
+    handshake,
+    timed_out,
+    not_http,
+    too_large,
+    connection,  ///< any other failure
+  };
+  Cause cause{};
+  std::string message;  ///< it may name the host, but has no path, no query, and no part of a proxy's URL
+};
+
+using FetchOutcome = tl::expected<Fetched, FetchFailure>;
+using FetchDone = UniqueFunction<void(FetchOutcome)>;
+/// Its destruction cancels the fetch, and never blocks.
 using FetchHandle = std::shared_ptr<void>;
 
-/// `done` is not called inside this call. It may destroy the handle, but not the pool.
-[[nodiscard]] FetchHandle fetch(Pool& pool, FetchRequest request, FetchDone done);
-/// The same on a connection of its own.
-[[nodiscard]] FetchHandle fetch(Network& network, FetchRequest request, FetchDone done);
+class Fetcher {
+ public:
+  virtual ~Fetcher() = default;
+  virtual Clock& clock() = 0;
+  /// `done` is not called inside this call. It may destroy the handle, but not the fetcher.
+  [[nodiscard]] virtual FetchHandle fetch(FetchRequest request, FetchDone done) = 0;
+};
 
 }  // namespace sluice::web

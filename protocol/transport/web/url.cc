@@ -10,8 +10,10 @@
 
 namespace sluice::web {
 
+std::string bracketed(const std::string& host) { return host.find(':') == std::string::npos ? host : "[" + host + "]"; }
+
 std::string Url::authority() const {
-  std::string text = host.find(':') == std::string::npos ? host : "[" + host + "]";
+  std::string text = bracketed(host);
   if (port != (https ? 443 : 80)) text += ":" + std::to_string(port);
   return text;
 }

@@ -19,6 +19,9 @@ struct Url {
   std::string authority() const;
 };
 
+/// Puts brackets around an IPv6 address.
+std::string bracketed(const std::string& host);
+
 /// Errors: invalid_argument, also for a URL with a user or a fragment.
 Result<Url> parse_url(std::string_view text);
 

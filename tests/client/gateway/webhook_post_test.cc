@@ -1,6 +1,7 @@
 // The fields and the waits of a webhook's posts. Python's hashlib and hmac have made the expected hashes.
 #include <gtest/gtest.h>
 
+#include "client/gateway/base/retry_after.h"
 #include "client/gateway/webhooks/pace.h"
 #include "client/gateway/webhooks/post_fields.h"
 

@@ -14,12 +14,13 @@ void GatewayMachine::boot() {
   owners_.push_back(host->owner());
   server_.emplace(host->clock(), web::ServerOptions(), static_cast<web::Handler&>(*this));
   server_->listen(site_.network.listen(host->owner(), "127.0.0.1", port));
-  gateway_ = Gateway::make({.listen = {"http://127.0.0.1:" + std::to_string(port)},
-                            .webhook_allow = {web::IpRange::parse("127.0.0.1").value()},
-                            .access_log = site_.random.one_in(4),
-                            .bounds = bounds_},
-                           {*host, *host, host->random(), host}, std::move(clients), problems, *server_,
-                           {[] {}, [this](std::string why) { site_.promises.broken(std::move(why)); }});
+  gateway_ =
+      Gateway::make({.listen = {"http://127.0.0.1:" + std::to_string(port)},
+                     .webhook_allow = {web::IpRange::parse("127.0.0.1").value()},
+                     .access_log = site_.random.one_in(4),
+                     .bounds = bounds_},
+                    {*host, outside_.emplace(pool_.emplace(*host)), host->random(), host}, std::move(clients), problems,
+                    *server_, {[] {}, [this](std::string why) { site_.promises.broken(std::move(why)); }});
 }
 
 /// The connections break first, so nobody hears what the destructors say.
@@ -29,6 +30,7 @@ void GatewayMachine::kill() {
   for (const OwnerId owner : owners_) site_.network.cut_all(owner);
   server_->close();
   gateway_.reset();
+  pool_.reset();
   server_.reset();
 }
 

@@ -4,6 +4,7 @@
 
 #include "client/gateway/gateway.h"
 #include "tests/sim/client/gateway/host.h"
+#include "tests/sim/client/gateway/pool_fetcher.h"
 
 namespace sluice::gateway::sim {
 
@@ -46,6 +47,8 @@ class GatewayMachine final : web::Handler {
   Calls calls_of_life_;
   std::vector<OwnerId> owners_;
   std::optional<web::Server> server_;
+  std::optional<web::Pool> pool_;
+  std::optional<web::PoolFetcher> outside_;
   std::unique_ptr<Gateway> gateway_;
 };
 

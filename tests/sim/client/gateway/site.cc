@@ -41,15 +41,15 @@ std::string Site::add_webhook(const std::string& name, const Webhook& webhook, s
 void Site::call(std::size_t gateway, std::string target, std::string body,
                 std::function<void(const web::Fetched&)> done) {
   const auto place = calls_.emplace(calls_.end(), std::move(body), nullptr);
-  place->second = web::fetch(*pool,
-                             {.url = {false, "127.0.0.1", gateways[gateway]->port, std::move(target)},
-                              .timeout = 30s,
-                              .method = place->first.empty() ? "GET" : "POST",
-                              .body = place->first},
-                             [this, place, done = std::move(done)](const base::Result<web::Fetched>& answer) {
-                               calls_.erase(place);
-                               done(answer.value_or(web::Fetched()));
-                             });
+  place->second =
+      web::PoolFetcher(*pool).fetch({.url = {false, "127.0.0.1", gateways[gateway]->port, std::move(target)},
+                                     .timeout = 30s,
+                                     .method = place->first.empty() ? "GET" : "POST",
+                                     .body = place->first},
+                                    [this, place, done = std::move(done)](const web::FetchOutcome& answer) {
+                                      calls_.erase(place);
+                                      done(answer.value_or(web::Fetched()));
+                                    });
 }
 
 }  // namespace sluice::gateway::sim

@@ -1,32 +1,34 @@
-#include "protocol/transport/web/fetch.h"
+#include "tests/sim/client/gateway/pool_fetcher.h"
 
-#include <fmt/core.h>
-
-#include "protocol/transport/web/client.h"
 #include "protocol/transport/web/wire.h"
 
 namespace sluice::web {
 namespace {
 
+FetchOutcome failed(FetchFailure::Cause cause, std::string message) {
+  return tl::unexpected(FetchFailure{cause, std::move(message)});
+}
+
 class Fetch final : Call::Events {
  public:
-  Fetch(Pool& pool, FetchRequest request, FetchDone done, std::unique_ptr<Pool> own_pool = {})
-      : own_pool_(std::move(own_pool)),
-        request_(std::move(request)),
+  Fetch(Pool& pool, FetchRequest request, FetchDone done)
+      : request_(std::move(request)),
         done_(std::move(done)),
         call_(pool, *this),
         end_(pool.clock(), [this] { report(); }) {
-    const Url& url = request_.url;
-    CHECK(!url.https || request_.tls);
     end_.set(request_.timeout);
-    call_.connect({url.host, url.port, url.https ? request_.tls : nullptr});
+    // All names of the simulator lead to loopback.
+    const auto& check = request_.guard.check;
+    if (const auto allowed = check ? check(IpAddress::parse("127.0.0.1").value()) : Result<void>(); !allowed)
+      finish(failed(FetchFailure::Cause::guarded, allowed.error().message));
+    else
+      call_.connect({request_.url.host, request_.url.port});
   }
 
  private:
   void on_connected() override {
     Fields fields{{"Host", request_.url.authority()}};
     for (const Field field : request_.fields) fields.add_checked(field);
-    if (!fields.get("user-agent")) fields.add("User-Agent", "Sluice");
     call_.send(request_.method, request_.url.target, fields, request_.body.size(), request_.timeout);
     write_piece();
   }
@@ -44,14 +46,16 @@ class Fetch final : Call::Events {
     const std::size_t most = request_.most_body_bytes;
     if (most == 0) return finish(std::move(answer_));
     if (piece.size() > most - answer_.body.size())
-      return finish(fail(Errc::too_large, fmt::format("the answer has more than {} bytes", most)));
+      return finish(failed(FetchFailure::Cause::too_large, "the answer is too large"));
     answer_.body += piece;
     if (last) finish(std::move(answer_));
   }
-  void on_failure(const CallFailure& failure) override { finish(fail(failure.error)); }
+  void on_failure(const CallFailure& failure) override {
+    finish(failed(FetchFailure::Cause::connection, failure.error.message));
+  }
 
   /// The report comes in a turn of its own, so that it may destroy everything.
-  void finish(Result<Fetched> outcome) {
+  void finish(FetchOutcome outcome) {
     call_.cancel();
     outcome_ = std::move(outcome);
     end_.set({});
@@ -61,25 +65,18 @@ class Fetch final : Call::Events {
     std::exchange(done_, nullptr)(std::move(outcome_));
   }
 
-  const std::unique_ptr<Pool> own_pool_;
   FetchRequest request_;
   FetchDone done_;
   Fetched answer_;
-  Result<Fetched> outcome_ = fail(Errc::timed_out, "the server did not answer in time");
+  FetchOutcome outcome_ = failed(FetchFailure::Cause::timed_out, "the server did not answer in time");
   Call call_;
   Deadline end_;
 };
 
 }  // namespace
 
-FetchHandle fetch(Pool& pool, FetchRequest request, FetchDone done) {
-  return std::make_shared<Fetch>(pool, std::move(request), std::move(done));
-}
-
-FetchHandle fetch(Network& network, FetchRequest request, FetchDone done) {
-  auto owned = std::make_unique<Pool>(network);
-  Pool& pool = *owned;
-  return std::make_shared<Fetch>(pool, std::move(request), std::move(done), std::move(owned));
+FetchHandle PoolFetcher::fetch(FetchRequest request, FetchDone done) {
+  return std::make_shared<Fetch>(pool_, std::move(request), std::move(done));
 }
 
 }  // namespace sluice::web
