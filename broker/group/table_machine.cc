@@ -45,10 +45,16 @@ Result<std::uint64_t> TableMachine::apply_write(const WriteTableCommand& write, 
     return fail(Errc::not_found, fmt::format("group {} has no table {}", group_.id.value, write.table));
   if (!write.lock_request.empty()) return apply_locks(it->second, write.lock_request, time_ms);
   if (group_.capture) group_.capture->before_write(write);
-  const WriteTableCommand changes = it->second.without_same(write);
+  WriteTableCommand changes = it->second.without_same(write);
   auto revision = it->second.apply(write, group_.time_ms);
   if (!revision || changes.writes.empty()) return revision;
-  return publish(changes, *revision, time_ms);
+  // The turn of a write of routes comes last (shared_key_writes.h).
+  if (write.table == kConfigTable && changes.writes.back().key.starts_with(kOwnKeys)) {
+    const TableWrite& turn = changes.writes.back();
+    group_.context.observer.table_row_changed(changes.table, turn.key, turn.value, *revision);
+    changes.writes.pop_back();
+  }
+  return changes.writes.empty() ? revision : publish(changes, *revision, time_ms);
 }
 
 Result<std::uint64_t> TableMachine::apply_locks(TableState& table, const std::string& encoded, std::int64_t time_ms) {

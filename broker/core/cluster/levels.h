@@ -47,6 +47,8 @@ inline constexpr std::uint32_t kLevelOfRemovedInstances = 3;
 inline constexpr std::uint32_t kLevelOfSpooledKeys = 3;
 /// From this level on, the partitions of a compacted topic learn of its growth.
 inline constexpr std::uint32_t kLevelOfGrowthFences = 3;
+/// From this level on, a write of routes also changes a row of the broker, which older nodes would take for a session.
+inline constexpr std::uint32_t kLevelOfRouteTurns = 3;
 
 /// Whether a program of level `own` can be a member. A cluster's level of 0 is not known yet. Errors: unsupported.
 Result<void> check_level(std::uint32_t cluster, std::uint32_t own);

@@ -321,6 +321,11 @@ LockPlan plan_locks(KeyDraft draft, const lock_pb::LockRequest& request, std::in
   return LockPlanner(std::move(draft), request, time_ms).plan();
 }
 
+bool sets_value(const lock_pb::LockStep& step) {
+  using Step = lock_pb::LockStep;
+  return (step.verb() >= Step::SET && step.verb() <= Step::UNLOCK) || (step.verb() == Step::HOLD && step.index() == 0);
+}
+
 bool only_reads(const lock_pb::LockRequest& request) {
   return std::ranges::all_of(request.steps(), [](const lock_pb::LockStep& step) {
     return step.verb() <= lock_pb::LockStep::CHECK_NOT_EXISTS;

@@ -37,6 +37,8 @@ struct LockPlan {
 /// `time_ms` is the group's time.
 LockPlan plan_locks(KeyDraft draft, const lock_pb::LockRequest& request, std::int64_t time_ms);
 
+/// Whether the step gives its key the value that it carries.
+bool sets_value(const lock_pb::LockStep& step);
 bool only_reads(const lock_pb::LockRequest& request);
 /// Such a request must succeed in a full table, too.
 bool only_ends_sessions(const lock_pb::LockRequest& request);

@@ -3,7 +3,7 @@
 #include <optional>
 #include <utility>
 
-#include "broker/service/access/sieve.h"
+#include "broker/service/access/target_gate.h"
 
 namespace sluice::broker {
 namespace {
@@ -26,7 +26,10 @@ std::optional<Error> denial_of_step(Sieve& sieve, const Access& rights, const lo
     return denial;
   }
   if (step.verb() <= Step::CHECK_NOT_EXISTS) return sieve.check(kToReadKey, step.key());
-  if (step.verb() <= Step::LET_GO) return sieve.check(kToLockKey, step.key());
+  if (step.verb() <= Step::LET_GO) {
+    if (auto error = sieve.check(kToLockKey, step.key()); error || !sets_value(step)) return error;
+    return check_target_of_key(sieve, rights, step.key(), step.value());
+  }
   // A user who may lock some key may have sessions.
   if (rights.allows_any(kToLockKey)) return std::nullopt;
   if (step.verb() == Step::DESTROY) return sieve.check(kToUseAllSessions, kClusterName);

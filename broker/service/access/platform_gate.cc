@@ -4,7 +4,7 @@
 
 #include "broker/core/access/row_rights.h"
 #include "broker/core/tables/tables.h"
-#include "broker/service/access/sieve.h"
+#include "broker/service/access/target_gate.h"
 #include "broker/service/tables/row_checks.h"
 #include "protocol/base/words.h"
 
@@ -32,6 +32,10 @@ void PlatformGate::write_rows(const CallerPtr& caller, WriteRowsRequest request,
       continue;
     const RowRight needed = right_to_write(request.table, request.rows[nth].key);
     if (auto error = sieve.check(needed.right, needed.name)) return sieve.refuse(std::move(done), fail(*error));
+    if (const RowChange& row = request.rows[nth];
+        request.table == kConfigTable && row.value && row.value->size() <= kMostValueBytes)
+      if (auto error = check_target_of_key(sieve, context_.auth.access_of(caller->login), row.key, *row.value))
+        return sieve.refuse(std::move(done), fail(*error));
   }
   services_.rows().write_rows(caller, std::move(request), std::move(done));
 }

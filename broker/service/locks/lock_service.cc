@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/service/tables/row_checks.h"
+#include "broker/service/tables/shared_key_writes.h"
 #include "protocol/base/utf8.h"
 
 namespace sluice::broker {
@@ -21,6 +22,23 @@ Result<void> check_lock_step(const lock_pb::LockStep& step) {
   const bool is_tree = step.verb() == Step::GET_TREE || step.verb() == Step::DELETE_TREE;
   if (step.verb() > Step::LET_GO || (is_tree && step.key().empty())) return {};
   return check_row({step.key(), step.value()});
+}
+
+/// All steps take effect or none, so the last step for a key decides.
+SharedKeyWrite shared_keys_in(const Login& login, const lock_pb::LockRequest& request, const TableView& config) {
+  using Step = lock_pb::LockStep;
+  SharedKeyWrite write{login};
+  for (const Step& step : request.steps())
+    if (step.verb() == Step::DELETE_TREE) {
+      for (auto& [key, change] : write.changes)
+        if (key.starts_with(step.key())) change.value.reset();
+      for (const std::string_view key : KeyDraft(config).keys_below(step.key(), kMostTreeKeys))
+        if (is_shared_key(key)) write.changes.try_emplace(std::string(key));
+    } else if (is_shared_key(step.key())) {
+      if (sets_value(step)) write.changes[step.key()] = {step.value(), step.flags(), step.verb() == Step::CAS};
+      if (step.verb() == Step::DELETE || step.verb() == Step::DELETE_CAS) write.changes[step.key()].value.reset();
+    }
+  return write;
 }
 
 }  // namespace
@@ -89,6 +107,12 @@ void LockService::run_here(const Caller& caller, LockCall call, LockDone done) {
   request.set_user(session_user(caller.login));
   request.set_only_own(call.only_own);
   if (only_reads(request)) return done(plan_locks(KeyDraft(view_), request, 0).outcome);
+  if (std::ranges::any_of(request.steps(), [](const lock_pb::LockStep& step) {
+        return sets_value(step) && is_shared_key(step.key());
+      })) {
+    SharedKeyWrite shared = shared_keys_in(caller.login, request, view_);
+    return write_shared_keys(std::move(shared), std::move(request), std::move(done));
+  }
   if (request.steps(0).verb() != lock_pb::LockStep::HOLD || request.steps(0).index() != 0)
     return submit(std::move(request), std::move(done));
   platform_.catch_up([this, request = std::move(request), wait = call.wait,
@@ -96,6 +120,33 @@ void LockService::run_here(const Caller& caller, LockCall call, LockDone done) {
     if (!newest) return done(fail(newest.error()));
     try_to_hold(std::move(request), wait, std::move(done));
   });
+}
+
+void LockService::write_shared_keys(SharedKeyWrite shared, lock_pb::LockRequest request, LockDone done) {
+  const auto finish = [this, kept = std::make_shared<LockDone>(std::move(done))](Result<LockOutcome> result) {
+    (*kept)(std::move(result));
+    platform_.shared_key_writes().end();
+  };
+  auto attempt = [this, finish, asked = std::move(request)](const Result<SharedKeyWrites::Turn>& turn) {
+    if (!turn) return finish(fail(turn.error()));
+    const SharedKeyWrites::Turn& row = *turn;
+    if (!row) return submit(asked, finish);
+    lock_pb::LockRequest with_turn = asked;
+    lock_pb::LockStep& step = *with_turn.add_steps();
+    step.set_verb(lock_pb::LockStep::CAS);
+    step.set_key(row->key);
+    step.set_value(row->value.value_or(""));
+    step.set_index(row->expected_revision.value_or(0));
+    submit(std::move(with_turn),
+           [this, finish, last = static_cast<std::size_t>(asked.steps_size())](Result<LockOutcome> outcome) {
+             if (outcome && outcome->refusals.empty())
+               outcome->rows.pop_back();
+             else if (outcome && outcome->refusals.back().step == last)
+               return platform_.shared_key_writes().repeat();
+             finish(std::move(outcome));
+           });
+  };
+  platform_.shared_key_writes().add(std::move(shared), std::move(attempt));
 }
 
 void LockService::submit(lock_pb::LockRequest request, LockDone done) {

@@ -45,6 +45,7 @@ class LockService final : public LockApi {
   template <class Value, class Work>
   void pass_on(Callbacks<Value> LockService::* kept, UniqueFunction<void(Result<Value>)> done, Work work);
   void run_here(const Caller& caller, LockCall call, LockDone done);
+  void write_shared_keys(SharedKeyWrite shared, lock_pb::LockRequest request, LockDone done);
   void try_to_hold(lock_pb::LockRequest request, Millis wait, LockDone done);
   bool is_taken(const std::string& key, const std::string& session) const;
   void end_wait(std::uint64_t number);

@@ -40,7 +40,7 @@ void SessionTimers::review_leader() {
 }
 
 void SessionTimers::take(const Row& row) {
-  if (!decides_in_ || row.key == kLastFenceKey) return;
+  if (!decides_in_ || !(row.key.starts_with(kSessionKeys) || row.key.starts_with(kBarKeys))) return;
   Timed& timed = timed_[row.key];
   if (row.removed) {
     set_due(row.key, timed, std::nullopt);

@@ -8,6 +8,7 @@
 #include "broker/service/cluster/stored_formats.h"
 #include "broker/service/tables/row_checks.h"
 #include "broker/service/tables/row_service.h"
+#include "broker/service/tables/shared_key_writes.h"
 
 namespace sluice::broker {
 namespace {
@@ -37,6 +38,14 @@ bool names_policy(const WriteTableCommand& command) {
 
 }  // namespace
 
+PlatformService::PlatformService(ServiceContext& context)
+    : context_(context),
+      shared_key_writes_(std::make_unique<SharedKeyWrites>(context, *this, named(kConfigTable).view)) {
+  context.offer(*this);
+}
+
+PlatformService::~PlatformService() = default;
+
 // ---- Other nodes ----
 
 void PlatformService::catch_up(UniqueFunction<void(Result<void>)> done) {
@@ -60,9 +69,15 @@ void PlatformService::caught_up(const Result<void>& newest) {
 
 void PlatformService::write(const Caller& caller, WriteRowsRequest request, Written done) {
   const bool validate_only = request.validate_only;
+  SharedKeyWrite shared{caller.login, validate_only};
+  for (const RowChange& row : request.rows)
+    if (request.table == kConfigTable && is_shared_key(row.key))
+      shared.changes[row.key] = {row.value, row.flags, row.expected_revision.has_value()};
   auto command = command_of(caller, std::move(request));
   if (!command) return done(fail(command.error()));
   if (auto room = check_route_count(*command); !room) return done(fail(room.error()));
+  if (!shared.changes.empty())
+    return write_shared_keys(std::move(shared), {std::move(*command), std::move(done), validate_only});
   if (command->table != kAuthTable && !validate_only && !names_policy(*command))
     return submit(std::move(*command), std::move(done));
   // These writes are judged by the view.
@@ -74,6 +89,27 @@ void PlatformService::write(const Caller& caller, WriteRowsRequest request, Writ
         waiting_auth_.push_back(std::move(write));
         send_auth_writes();
       });
+}
+
+void PlatformService::write_shared_keys(SharedKeyWrite shared, Write write) {
+  auto attempt = [this, kept = std::make_shared<Write>(std::move(write))](const Result<SharedKeyWrites::Turn>& turn) {
+    const auto finish = [this, kept](Result<std::uint64_t> result) {
+      kept->done(std::move(result));
+      shared_key_writes_->end();
+    };
+    // A conflict comes before an overlap, which may be its consequence.
+    if (!turn && turn.error().code != Errc::invalid_argument) return finish(fail(turn.error()));
+    const Result<std::uint64_t> revision = validate(kept->command);
+    if (revision && !turn) return finish(fail(turn.error()));
+    if (!revision || kept->validate_only) return finish(revision);
+    WriteTableCommand command = kept->command;
+    if (const SharedKeyWrites::Turn& row = *turn) command.writes.push_back(*row);
+    submit(std::move(command), [this, finish, has_turn = turn->has_value()](Result<std::uint64_t> written) {
+      if (has_turn && !written && written.error().code == Errc::conflict) return shared_key_writes_->repeat();
+      finish(std::move(written));
+    });
+  };
+  shared_key_writes_->add(std::move(shared), std::move(attempt));
 }
 
 void PlatformService::write_policies(Write write) {

@@ -19,6 +19,9 @@
 
 namespace sluice::broker {
 
+class SharedKeyWrites;
+struct SharedKeyWrite;
+
 /// The service that keeps the leases and checks of the instances in `_discovery`.
 class InstanceKeeper {
  public:
@@ -42,7 +45,8 @@ class PlatformService final : public TableViews {
   using ReaderId = std::pair<std::uint32_t, std::uint64_t>;
   using Written = UniqueFunction<void(Result<std::uint64_t>)>;
 
-  explicit PlatformService(ServiceContext& context) : context_(context) { context.offer(*this); }
+  explicit PlatformService(ServiceContext& context);
+  ~PlatformService();
   /// The keeper calls this when it is made, before any rows come.
   void set_keeper(InstanceKeeper& keeper) { keeper_ = &keeper; }
   /// `follower` gets each changed row below kOwnKeys, when the views of all tables have the changes of its turn.
@@ -58,6 +62,7 @@ class PlatformService final : public TableViews {
   void caught_up(const Result<void>& newest);
   /// Submits a write that the node has made itself.
   void submit(WriteTableCommand command, Written done);
+  SharedKeyWrites& shared_key_writes() { return *shared_key_writes_; }
 
   // TableViews
   const TableView& table(const CallerPtr&, std::string_view name) const override { return named(name).view; }
@@ -94,6 +99,7 @@ class PlatformService final : public TableViews {
   Result<std::uint64_t> validate(const WriteTableCommand& command) const;
   void ask_for_newest();
   void write_policies(Write write);
+  void write_shared_keys(SharedKeyWrite shared, Write write);
   void send_writes();
   void send_auth_writes();
   void submit_auth(WriteTableCommand command, Written done);
@@ -110,6 +116,7 @@ class PlatformService final : public TableViews {
   std::unordered_map<std::uint64_t, std::shared_ptr<UniqueFunction<void()>>> watches_;
   std::deque<Write> waiting_, waiting_auth_;
   bool writes_auth_ = false;
+  const std::unique_ptr<SharedKeyWrites> shared_key_writes_;
   /// One question to the controller is under way at a time. It serves those who came before it was sent.
   std::vector<UniqueFunction<void(Result<void>)>> catching_up_, catching_up_next_;
   std::unordered_map<std::uint64_t, Written> in_flight_;

@@ -2,8 +2,6 @@
 
 #include <fmt/core.h>
 
-#include <sstream>
-
 #include "client/cli/base/errors.h"
 #include "protocol/gateway/names.h"
 
@@ -16,23 +14,11 @@ Result<void> check_owner(const std::string& name) {
 
 Owners::Owners(const ConfigKeys& keys) {
   for (const ConfigEntry& entry : keys.entries) {
-    const std::string path = entry.key.substr(entry.key.find('/') + 1), owner = path.substr(0, path.find('/'));
-    if (owner.empty() || !(path + ".").starts_with(owner + "/list.")) continue;
+    const std::string owner(owner_of_list(entry.key));
+    if (owner.empty()) continue;
     Part& part = lists_[owner][entry.key];
-    part.revision = entry.revision;
-    std::istringstream lines(entry.value);
-    for (std::string line; std::getline(lines, line);) {
-      const std::string id = line.substr(0, line.find('\t'));
-      Claim claim;
-      if (id != line) std::istringstream(line.substr(id.size())) >> claim.take_overs >> claim.since;
-      if (claim.since == 0) claim.since = entry.revision;
-      part.claims[id] = claim;
-      auto& [winner, best] = winners_[id];
-      if (!winner.empty() && std::pair(claim.take_overs, best.since) <= std::pair(best.take_overs, claim.since))
-        continue;
-      winner = owner;
-      best = claim;
-    }
+    part = {entry.revision, parse_owner_list(entry.value, entry.revision)};
+    winners_.add(owner, part.claims);
   }
 }
 
@@ -46,11 +32,6 @@ ConfigWrite Owners::Part::write(const std::string& key) const {
 
 Owners::List Owners::list_of(const std::string& owner) const {
   return lists_.contains(owner) ? lists_.at(owner) : List();
-}
-
-std::string Owners::owner_of(const std::string& id) const {
-  const auto found = winners_.find(id);
-  return found == winners_.end() ? "" : found->second.first;
 }
 
 Names Owners::listed_by(const std::string& owner) const {
@@ -72,7 +53,7 @@ std::vector<ConfigWrite> Owners::claim(const std::string& owner, const Names& id
     for (const auto& [id, claim] : part.claims) bytes += id.size() + kNumbersBytes;
     if (bytes >= kPartBytes) continue;
     for (; next != ids.end() && bytes < kPartBytes; ++next) {
-      part.claims[*next] = {winners_.contains(*next) ? winners_.at(*next).second.take_overs + 1 : 0};
+      part.claims[*next] = winners_.next_claim(*next);
       bytes += next->size() + kNumbersBytes;
     }
     writes.push_back(part.write(key));

@@ -1,8 +1,4 @@
-// The lists of the things that each owner has applied. They are the keys apply/OWNER/list, and list.2 and so on if that is full.
-//
-//   KIND/NAME [TAB TAKE-OVERS TAB SINCE]     one line for each claim. Without SINCE, the key's revision counts
-//
-// An owner may write only its own list, so several can claim a thing. The claim with most take-overs wins, and then the oldest.
+// The lists of the things that each owner has applied (protocol/platform/owner_lists.h), and the writes that change them.
 // Invariant: a claim never moves to another key, so each key can be written alone. Pure. Owner: one plan.
 #pragma once
 
@@ -14,9 +10,10 @@
 #include <string>
 #include <vector>
 
+#include "protocol/platform/owner_lists.h"
+
 namespace sluice::cli::applying {
 
-inline constexpr char kApplyKeys[] = "apply/";
 using Names = std::set<std::string>;
 
 /// KIND/NAME
@@ -32,7 +29,7 @@ class Owners {
   explicit Owners(const ConfigKeys& keys);
 
   /// Empty: nobody.
-  std::string owner_of(const std::string& id) const;
+  std::string owner_of(const std::string& id) const { return winners_.owner_of(id); }
   /// It includes the claims that have lost.
   Names listed_by(const std::string& owner) const;
   /// Returns the writes that add or renew claims, so that they win against all present ones.
@@ -40,19 +37,16 @@ class Owners {
   std::vector<ConfigWrite> give_up(const std::string& owner, const Names& ids) const;
 
  private:
-  struct Claim {
-    std::uint64_t take_overs = 0, since = 0;
-  };
   struct Part {
     std::uint64_t revision = 0;
-    std::map<std::string, Claim> claims;
+    OwnerClaims claims;
     ConfigWrite write(const std::string& key) const;
   };
   using List = std::map<std::string, Part>;  ///< by key
   List list_of(const std::string& owner) const;
 
   std::map<std::string, List> lists_;
-  std::map<std::string, std::pair<std::string, Claim>> winners_;
+  WinningClaims winners_;
 };
 
 Result<Owners> read_owners(const Admin& admin);

@@ -1,0 +1,107 @@
+#include "broker/core/access/author_rights.h"
+
+#include <fmt/core.h>
+
+#include "broker/core/access/denial.h"
+#include "protocol/base/words.h"
+#include "protocol/gateway/webhook.h"
+
+namespace sluice::broker {
+namespace {
+
+/// No row has the roles of a subject's token, so each role that its issuer can give counts.
+bool has_right_by_a_role(const AuthView& auth, const std::string& principal, const ItemTarget& target) {
+  const auto subject = subject_in(principal);
+  const Issuer* const issuer = subject ? auth.issuer(subject->issuer) : nullptr;
+  return issuer != nullptr && std::ranges::any_of(issuer->roles, [&](const ClaimMatch& match) {
+           return target.missing_in(auth.access_of(principal.substr(kUserPrefix.size()) + "\n" + match.role)).empty();
+         });
+}
+
+}  // namespace
+
+Result<ItemTarget> ItemTarget::of(const gateway::ItemKey& item, std::string_view value) {
+  if (auto named = gateway::check_item_name(item.kind, item.name); !named) return fail(named.error());
+  if (!item.is_route()) {
+    const auto webhook = gateway::decode_webhook(value);
+    if (!webhook) return fail(webhook.error());
+    return ItemTarget{{Resource::topic, Operation::read}, webhook->topic};
+  }
+  const auto route = gateway::decode_route(value);
+  if (!route) return fail(route.error());
+  if (!route->publish.empty()) return ItemTarget{{Resource::topic, Operation::write}, route->publish};
+  if (!route->stream.empty()) return ItemTarget{{Resource::topic, Operation::read}, route->stream};
+  // Both `call` and `serve` imply this operation.
+  return ItemTarget{
+      {Resource::service, Operation::describe}, lower_cased(route->service + route->request), !route->request.empty()};
+}
+
+std::string ItemTarget::missing_in(const Access& access) const {
+  const std::string deciding = is_subject ? access.deciding_service(right.operation, name) : name;
+  if (name.empty() || access.allows(right, deciding)) return {};
+  return deciding.empty() ? name : deciding;
+}
+
+bool runs_set(const Access& access, std::string_view set) {
+  return access.allows_all_below({Resource::config, Operation::alter}, std::string(set) + "/");
+}
+
+void ItemReview::set(const std::string& key, std::string_view value, const std::string& by, std::uint64_t flags) {
+  remove(key);
+  const auto item = gateway::ItemKey::parse(key);
+  if (!item) return;
+  if (by.starts_with(kUserPrefix) && by != kOwner)
+    if (auto target = ItemTarget::of(*item, value)) authored_.emplace(key, Authored{by, std::move(*target)});
+  if (const auto claim = item->is_route() ? gateway::claim_of(item->name, value) : nullptr) {
+    claims_.emplace(item->name, claim);
+    if (claim->takes_over(flags)) taking_over_.emplace(item->name);
+  }
+}
+
+void ItemReview::remove(const std::string& key) {
+  authored_.erase(key);
+  if (const auto item = gateway::ItemKey::parse(key); item && item->is_route()) {
+    claims_.erase(std::string(item->name));
+    taking_over_.erase(std::string(item->name));
+  }
+}
+
+std::vector<ItemReview::Finding> ItemReview::unentitled(const AuthView& auth) const {
+  std::vector<Finding> all;
+  for (const auto& [key, one] : authored_) {
+    if (all.size() == kMostFindings) break;
+    const Login author{Login::Kind::user, one.principal.substr(kUserPrefix.size())};
+    const std::string name = one.target.missing_in(auth.access_of(author));
+    if (name.empty() || has_right_by_a_role(auth, one.principal, one.target)) continue;
+    const gateway::ItemKey item = gateway::ItemKey::parse(key).value_or(gateway::ItemKey());
+    const Denial denial = Denial::of(author, auth.access_of(author), one.target.right, name);
+    const User* const user = auth.user(author.user);
+    const bool is_gone = !subject_in(one.principal) && (user == nullptr || !user->enabled);
+    all.push_back(
+        {"author_lacks_right",
+         fmt::format("{} has an author without the right on its target: {} {} '{}'", item.text(), one.principal,
+                     is_gone ? "is removed or disabled, and has opened"
+                             : fmt::format("lacks '{}' on", operation_name(denial.right.operation)),
+                     name),
+         fmt::format("It keeps working. Remove it, {}or become its author: sluice gateway {} set {} --take-over{}",
+                     is_gone ? "" : fmt::format("give the right with `{}`, ", denial.command), item.kind, item.name,
+                     gateway::Names{std::string(item.set)}.flag())});
+  }
+  return all;
+}
+
+std::vector<ItemReview::Finding> ItemReview::opened() const {
+  std::vector<Finding> all;
+  gateway::find_overlaps({}, claims_, [&](const gateway::Overlap& overlap) {
+    const gateway::Place &place = overlap.route.second->place, &closed = overlap.other.second->place;
+    const bool is_exact = same_word(place.path, closed.path);
+    if (is_exact && taking_over_.contains(overlap.route.first)) return true;
+    all.push_back({"hidden_route", overlap.text() + ": more callers reach its target there",
+                   is_exact ? "Give both the same --allow, or confirm the first one with `route set --take-over`"
+                            : fmt::format("Add a route for {} with --host {}", closed.path, place.host)});
+    return all.size() < kMostFindings;
+  });
+  return all;
+}
+
+}  // namespace sluice::broker

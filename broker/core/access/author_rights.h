@@ -1,0 +1,51 @@
+// A gateway serves routes and webhooks with its own login, so their authors need the right on the target too. Pure.
+// Owners: the gate checks each write. Gateways and `sluice gateway status` review what is stored.
+#pragma once
+
+#include "broker/core/access/auth_view.h"
+#include "protocol/gateway/item_key.h"
+#include "protocol/gateway/route_map.h"
+
+namespace sluice::broker {
+
+struct ItemTarget {
+  Right right = {};
+  std::string name = {};    ///< empty: the route needs no right
+  bool is_subject = false;  ///< it belongs to each service that its first words name
+
+  /// Errors: invalid_argument.
+  static Result<ItemTarget> of(const gateway::ItemKey& item, std::string_view value);
+  /// The name on which the right is missing; empty: it is not.
+  std::string missing_in(const Access& access) const;
+};
+
+/// Whether the user may write all keys of the set. Such a user may open all that no rule denies to it.
+bool runs_set(const Access& access, std::string_view set);
+
+/// Finds the stored routes and webhooks of one set that a write would have to justify.
+class ItemReview {
+ public:
+  struct Finding {
+    std::string code, text, advice;
+  };
+  /// Of each code.
+  static constexpr std::size_t kMostFindings = 100;
+
+  void set(const std::string& key, std::string_view value, const std::string& by, std::uint64_t flags);
+  void remove(const std::string& key);
+
+  /// Items that were written without a login have no author.
+  std::vector<Finding> unentitled(const AuthView& auth) const;
+  std::vector<Finding> opened() const;
+
+ private:
+  struct Authored {
+    std::string principal;
+    ItemTarget target;
+  };
+  std::map<std::string, Authored> authored_;  ///< by key
+  gateway::RouteClaims claims_;
+  std::set<std::string> taking_over_;  ///< names of routes
+};
+
+}  // namespace sluice::broker

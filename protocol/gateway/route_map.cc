@@ -1,0 +1,117 @@
+#include "protocol/gateway/route_map.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "protocol/base/crc32c.h"
+#include "protocol/base/words.h"
+#include "protocol/gateway/names.h"
+
+namespace sluice::gateway {
+namespace {
+
+std::string map_key(const std::string& host, std::string_view path) {
+  return host + lower_cased(path) + (path == "/" ? "" : "/");
+}
+
+}  // namespace
+
+bool RouteClaim::collides_with(const RouteClaim& other) const {
+  return has_error || other.has_error ? place.host == other.place.host && same_word(place.path, other.place.path)
+                                      : collide(place, other.place);
+}
+
+bool RouteClaim::is_wider_than(const RouteClaim& other) const {
+  return !has_error && !other.allow.empty() &&
+         (allow.empty() || !std::ranges::includes(other.allow, allow) || !std::ranges::includes(scopes, other.scopes));
+}
+
+std::uint64_t RouteClaim::take_over_flags(std::uint64_t present) const {
+  std::string text = fmt::format("{}{}\n{}", place.host, place.path, target);
+  for (const auto* const list : {&place.methods, &allow, &scopes})
+    for (const std::string& item : *list) text.append("\n").append(item);
+  return (std::uint64_t{1} << 40) | (std::uint64_t{crc32c(as_bytes(text))} << 1) | (~present & 1);
+}
+
+RouteClaimPtr claim_of(const Route& route) {
+  RouteClaim claim{claimed_place(route), false,
+                   fmt::format("{} {} {} {}", lower_cased(route.service), route.request, route.publish, route.stream),
+                   route.allow, route.scopes};
+  std::ranges::sort(claim.allow);
+  std::ranges::sort(claim.scopes);
+  return std::make_shared<const RouteClaim>(std::move(claim));
+}
+
+RouteClaimPtr claim_of(std::string_view name, std::string_view value) {
+  if (const auto route = decode_route(value); route && check_item_name("route", name)) return claim_of(*route);
+  const std::optional<Place> place = salvaged_place(value);
+  return place ? std::make_shared<const RouteClaim>(RouteClaim{*place, true}) : nullptr;
+}
+
+RouteMap::RouteMap(const RouteClaims& claims) {
+  for (const auto& one : claims)
+    if (one.second) places_[map_key(one.second->place.host, one.second->place.path)].push_back(&one);
+}
+
+RouteMap::Found RouteMap::serving(const std::string& host, std::string_view path) const {
+  for (std::string key : {map_key(host, path), map_key({}, path)})
+    while (!key.empty()) {
+      if (const auto found = places_.find(key); found != places_.end()) return found->second;
+      key.pop_back();
+      key.resize(key.rfind('/') + 1);  // without a slash, that is 0
+    }
+  return {};
+}
+
+RouteMap::Found RouteMap::hidden_by(const Place& place) const {
+  Found hidden;
+  if (place.host.empty()) return hidden;
+  const std::string prefix = map_key({}, place.path);
+  for (auto at = places_.lower_bound(prefix); at != places_.end() && at->first.starts_with(prefix); ++at) {
+    const Place& winner = serving(place.host, at->second.front()->second->place.path).front()->second->place;
+    if (same_word(winner.path, place.path)) hidden.insert(hidden.end(), at->second.begin(), at->second.end());
+  }
+  return hidden;
+}
+
+void find_overlaps(const RouteClaims& before, const RouteClaims& changes, const OverlapSink& take) {
+  RouteClaims after;  // only routes with a host need it
+  if (std::ranges::any_of(changes, [](const auto& one) { return one.second && !one.second->place.host.empty(); })) {
+    after = changes;
+    after.insert(before.begin(), before.end());
+  }
+  const RouteMap old_map(before), new_map(after);
+  for (const auto& route : changes) {
+    const RouteClaimPtr& claim = route.second;
+    const RouteClaimPtr old = before.contains(route.first) ? before.at(route.first) : nullptr;
+    if (!claim || (old && *old == *claim)) continue;
+    const Place& place = claim->place;
+    const bool stays = old && old->place == place && old->has_error == claim->has_error;
+    if (!stays)
+      for (const auto* const other : old_map.serving(place.host, place.path)) {
+        const auto kind = claim->collides_with(*other->second) ? Overlap::Kind::collides : Overlap::Kind::takes;
+        if (!changes.contains(other->first) && !take({kind, route, *other})) return;
+      }
+    for (const auto* const other : new_map.hidden_by(place)) {
+      if (claim->opens(*other->second) && !(stays && old->opens(*other->second)) &&
+          !take({Overlap::Kind::opens, route, *other}))
+        return;
+      if (stays || changes.contains(other->first)) continue;
+      const bool had_calls = old_map.serving(place.host, other->second->place.path).front()->second->place.host.empty();
+      if (had_calls && !take({Overlap::Kind::takes, route, *other})) return;
+    }
+  }
+}
+
+std::string Overlap::text() const {
+  const Place& place = route.second->place;
+  if (kind == Kind::collides)
+    return fmt::format("the route {} already takes these calls of {}", quote(other.first), place.path);
+  if (kind == Kind::opens)
+    return fmt::format("the route {} hides the closed route {} on {}", quote(route.first), quote(other.first),
+                       place.host);
+  return fmt::format("the route {} takes calls of the route {}", quote(route.first), quote(other.first));
+}
+
+}  // namespace sluice::gateway
