@@ -6,6 +6,7 @@
 #include "client/gateway/presence.h"
 #include "client/gateway/registry/registry.h"
 #include "client/gateway/routing/admission.h"
+#include "client/gateway/routing/item_watch.h"
 #include "client/gateway/routing/routes.h"
 #include "client/gateway/visits/cors.h"
 #include "client/gateway/webhooks/webhooks.h"
@@ -18,6 +19,7 @@ class WiredGateway final : public Gateway {
   WiredGateway(Context context, const web::Server& server, Events events)
       : context_(std::move(context)), server_(server), events_(std::move(events)) {
     next_look_.set(kLookEvery);
+    definitions_.show_rows_to([this](const sluice_config::KeyChanges& told) { items_.take(told); });
     if (!context_.options.otlp_listen.empty()) otlp_.emplace(desk_, admission_, users_, cut_off_);
     if (!context_.options.registry.listen.empty())
       registry_ = registry::Registry::make(desk_, admission_, users_, [this] {
@@ -157,6 +159,7 @@ class WiredGateway final : public Gateway {
     next_look_.set(kLookEvery);
     definitions_.look_for_refusal();
     users_.look_for_refusal();
+    if (users_.has_rows()) items_.look(desk_.logins.view());
     ask_for_own_roles();
     if (may_run()) check_readiness();
     if (is_ready_ && definitions_.stale_for() > kAskAgainAfter)
@@ -178,6 +181,7 @@ class WiredGateway final : public Gateway {
   std::optional<Nanos> streams_end_within_;
   Desk desk_{context_};
   Routes routes_{context_};
+  ItemWatch items_{context_.problems};
   Webhooks webhooks_{context_};
   FollowedKeys users_{context_, "the users", {}, [this](const FollowedKeys::Changes& changes) { on_users(changes); }};
   FollowedKeys definitions_{context_,

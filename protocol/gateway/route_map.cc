@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <iterator>
 
 #include "protocol/base/crc32c.h"
 #include "protocol/base/words.h"
@@ -64,13 +65,16 @@ RouteMap::Found RouteMap::serving(const std::string& host, std::string_view path
   return {};
 }
 
-RouteMap::Found RouteMap::hidden_by(const Place& place) const {
+RouteMap::Found RouteMap::hidden_by(const Place& place,
+                                    const std::function<bool(const RouteClaims::value_type*)>& matters) const {
   Found hidden;
   if (place.host.empty()) return hidden;
   const std::string prefix = map_key({}, place.path);
   for (auto at = places_.lower_bound(prefix); at != places_.end() && at->first.starts_with(prefix); ++at) {
+    if (std::ranges::none_of(at->second, std::cref(matters))) continue;
     const Place& winner = serving(place.host, at->second.front()->second->place.path).front()->second->place;
-    if (same_word(winner.path, place.path)) hidden.insert(hidden.end(), at->second.begin(), at->second.end());
+    if (same_word(winner.path, place.path))
+      std::ranges::copy_if(at->second, std::back_inserter(hidden), std::cref(matters));
   }
   return hidden;
 }
@@ -93,7 +97,8 @@ void find_overlaps(const RouteClaims& before, const RouteClaims& changes, const 
         const auto kind = claim->collides_with(*other->second) ? Overlap::Kind::collides : Overlap::Kind::takes;
         if (!changes.contains(other->first) && !take({kind, route, *other})) return;
       }
-    for (const auto* const other : new_map.hidden_by(place)) {
+    const auto matters = [&](const auto* other) { return !before.empty() || claim->opens(*other->second); };
+    for (const auto* const other : new_map.hidden_by(place, matters)) {
       if (claim->opens(*other->second) && !(stays && old->opens(*other->second)) &&
           !take({Overlap::Kind::opens, route, *other}))
         return;

@@ -44,7 +44,8 @@ class RouteMap {
   /// The routes that share the calls of this host and path.
   Found serving(const std::string& host, std::string_view path) const;
   /// The routes without a host, at or below this place of the map, whose calls it gets on its host.
-  Found hidden_by(const Place& place) const;
+  /// `matters` spares the look-ups for the other routes.
+  Found hidden_by(const Place& place, const std::function<bool(const RouteClaims::value_type*)>& matters) const;
 
  private:
   std::map<std::string, Found, std::less<>> places_;  ///< by `HOST/PATH/` in lower case

@@ -35,6 +35,7 @@ class ItemReview {
   void remove(const std::string& key);
 
   /// Items that were written without a login have no author.
+  bool has_authors() const { return !authored_.empty(); }
   std::vector<Finding> unentitled(const AuthView& auth) const;
   std::vector<Finding> opened() const;
 

@@ -44,7 +44,7 @@ Command with_apply_flags(Session& session, bool dry_run, Command verb) {
        &given->allow},
       {"--delete", "KIND/NAME", "delete this topic, queue, bucket, user or webhook, which has left the file",
        &given->deletes},
-      {"--take-over", "", "take the things in the file from their other owners", &given->take_over},
+      {"--take-over", "", "take things and paths from their other owners, or hide a closed route", &given->take_over},
       comment_flag(given->comment),
       output_flag(given->output)};
   verb.instead = "each file needs its own -f";

@@ -11,6 +11,8 @@
 #include "client/cli/backup/backup_json.h"
 #include "client/cli/backup/backup_platform.h"
 #include "client/cli/services/policy.h"
+#include "protocol/gateway/item_key.h"
+#include "protocol/gateway/route_map.h"
 
 namespace sluice::cli {
 namespace {
@@ -177,11 +179,20 @@ Outcome write_policies(const Session& session, const Admin& admin, const BackupP
   return {};
 }
 
+/// The broker judges a route by the keys of earlier writes. In this order, it hides none of them, and none has an owner yet.
+int rank_of_restored_key(const ConfigWrite& row) {
+  const auto item = gateway::ItemKey::parse(row.key);
+  const auto claim = item && item->is_route() ? gateway::claim_of(item->name, row.value.value_or("")) : nullptr;
+  return !claim ? 2 : claim->place.host.empty() ? 1 : 0;
+}
+
 Outcome write_tables(const Session& session, const Admin& admin, const BackupPlatform& platform, bool validate_only) {
   const ConfigWriteOptions options{kRestoreComment, validate_only};
   if (auto problem = write_policies(session, admin, platform, validate_only)) return problem;
   RestoreWrites config, auth = auth_writes_of(platform.auth, validate_only);
-  for (const ConfigWrite& row : platform.config) config.add({row});
+  for (const int rank : {0, 1, 2})
+    for (const ConfigWrite& row : platform.config)
+      if (rank_of_restored_key(row) == rank) config.add({row});
   for (RestoredRows& rows : config.all)
     if (const auto written = admin.write_config(std::move(rows), options, session.timeout()).get(); !written)
       return not_restored("the configuration", written.error());

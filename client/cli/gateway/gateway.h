@@ -13,7 +13,7 @@ struct GatewayOptions {
   std::string output = "table";
   std::string name;  ///< of the route or the webhook
   std::string comment;
-  bool yes = false;
+  bool yes = false, take_over = false;
 
   bool wants_json() const { return output == "json"; }
 };

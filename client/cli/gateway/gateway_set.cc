@@ -3,7 +3,6 @@
 #include <fmt/core.h>
 
 #include "protocol/base/shell_word.h"
-#include "protocol/base/words.h"
 
 namespace sluice::cli {
 namespace {
@@ -21,8 +20,6 @@ Result<std::map<std::string, Stored<Definition>>> read_definitions(
   }
   return all;
 }
-
-std::string host_and_path(const gateway::Place& place) { return place.host + lower_cased(place.path); }
 
 }  // namespace
 
@@ -75,19 +72,17 @@ std::string GatewaySet::command(std::string_view verb, std::string_view name) co
                      names.flag());
 }
 
-ClaimedPlaces::ClaimedPlaces(const StoredRoutes& routes) {
+gateway::RouteClaims claims_of(const StoredRoutes& routes) {
+  gateway::RouteClaims claims;
   for (const auto& [name, route] : routes)
-    if (route.value)
-      claims_.emplace(host_and_path(route.value->place), Claim{name, gateway::claimed_place(*route.value)});
-    else if (const auto place = gateway::salvaged_place(route.entry.value))
-      claims_.emplace(host_and_path(*place), Claim{name, std::nullopt});
+    claims[name] = route.value ? gateway::claim_of(*route.value) : gateway::claim_of(name, route.entry.value);
+  return claims;
 }
 
 std::optional<std::string> ClaimedPlaces::rival_of(const std::string& name, const gateway::Route& route) const {
-  const gateway::Place place = gateway::claimed_place(route);
-  for (auto [at, end] = claims_.equal_range(host_and_path(place)); at != end; ++at)
-    if (const Claim& other = at->second; other.route != name && (!other.place || gateway::collide(place, *other.place)))
-      return other.route;
+  const gateway::RouteClaimPtr claim = gateway::claim_of(route);
+  for (const auto* const other : map_.serving(route.place.host, route.place.path))
+    if (other->first != name && claim->collides_with(*other->second)) return other->first;
   return std::nullopt;
 }
 

@@ -10,7 +10,7 @@
 
 #include "client/cli/base/session.h"
 #include "protocol/gateway/names.h"
-#include "protocol/gateway/route.h"
+#include "protocol/gateway/route_map.h"
 #include "protocol/gateway/webhook.h"
 
 namespace sluice::cli {
@@ -45,19 +45,20 @@ struct GatewaySet {
   std::string command(std::string_view verb, std::string_view name = {}) const;
 };
 
+gateway::RouteClaims claims_of(const StoredRoutes& routes);
+
 /// The places that routes claim. A route with an error blocks its path for all methods.
 class ClaimedPlaces {
  public:
-  explicit ClaimedPlaces(const StoredRoutes& routes);
+  explicit ClaimedPlaces(const StoredRoutes& routes) : claims_(claims_of(routes)) {}
+  ClaimedPlaces(const ClaimedPlaces&) = delete;
+  ClaimedPlaces& operator=(const ClaimedPlaces&) = delete;
   /// The name of another route that claims some of the same requests.
   std::optional<std::string> rival_of(const std::string& name, const gateway::Route& route) const;
 
  private:
-  struct Claim {
-    std::string route;
-    std::optional<gateway::Place> place;  ///< none: the route has an error
-  };
-  std::multimap<std::string, Claim> claims_;  ///< by host and path
+  const gateway::RouteClaims claims_;
+  const gateway::RouteMap map_{claims_};
 };
 
 }  // namespace sluice::cli

@@ -23,6 +23,10 @@ bool uses_topic_anew(const gateway::Route& old, const gateway::Route& route) {
          (route.key.empty() && !old.key.empty()) || route.most_body_bytes() > old.most_body_bytes();
 }
 
+Flag take_over_flag(bool& into) {
+  return {"--take-over", "", "let it take calls of another owner's route, or hide a closed one", &into};
+}
+
 int store_route(const GatewaySet& set, const GatewayRouteOptions& given, const StoredRoutes& routes,
                 const StoredRoute& old) {
   const auto route = given.flags.applied_to(*old.value);
@@ -37,12 +41,14 @@ int store_route(const GatewaySet& set, const GatewayRouteOptions& given, const S
                     set.command("route show", *rival)));
   const std::string value = gateway::encode_route(*route),
                     attempt = fmt::format("cannot store the route '{}'", given.name);
+  ConfigEntry entry = old.entry;
+  if (given.take_over) entry.flags = gateway::claim_of(*route)->take_over_flags(entry.flags);
   if (uses_topic_anew(*old.value, *route)) {
-    if (const auto tried = set.write(old.entry, value, {given.comment, true}); !tried)
+    if (const auto tried = set.write(entry, value, {given.comment, true}); !tried)
       return complain_of_config(set.session, attempt, tried.error());
     if (const int status = prepare_topic(set, *route); status != kDone) return status;
   }
-  const auto revision = set.write(old.entry, value, {given.comment});
+  const auto revision = set.write(entry, value, {given.comment});
   if (!revision) return complain_of_config(set.session, attempt, revision.error());
   for (const std::string& doubt : doubts_about(given.name, *route, routes))
     set.session.note("warning: " + visible(doubt));
@@ -107,6 +113,7 @@ Command route_add_verb(Session& session) {
                    {"sluice gateway route add in /in --publish events --allow Role:partner", "partners post records"},
                    {"sluice gateway route add live /live --stream scores --public", "browsers follow a topic"}},
       .also = {"create"}};
+  verb.flags.push_back(take_over_flag(given->take_over));
   verb.flags.push_back(comment_flag(given->comment));
   return gateway_verb(
       session, *given, std::move(verb), [given](const GatewaySet& set) { return add_gateway_route(set, *given); },
@@ -126,10 +133,13 @@ Command route_set_verb(Session& session) {
       .examples = {{"sluice gateway route set orders --allow Role:partner --limit 50/s", "it is no longer public"},
                    {"sluice gateway route set orders --unset limit", "it has no limit"}},
       .also = {"alter", "update"}};
+  verb.flags.push_back(take_over_flag(given->take_over));
   verb.flags.push_back(comment_flag(given->comment));
   return gateway_verb(
       session, *given, std::move(verb), [given](const GatewaySet& set) { return set_gateway_route(set, *given); },
-      [given] { return given->flags.is_empty() ? invalid_argument("no change is named") : Result<void>(); });
+      [given] {
+        return given->flags.is_empty() && !given->take_over ? invalid_argument("no change is named") : Result<void>();
+      });
 }
 
 Command route_remove_verb(Session& session) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "protocol/base/words.h"
 #include "protocol/gateway/key_template.h"
 
 namespace sluice::cli {
@@ -23,6 +24,40 @@ std::string route_with_same_keys(const std::string& name, const gateway::Route& 
       return other_name;
   }
   return {};
+}
+
+/// Whether `winner` gets calls that would go to `loser` if these two were the only routes.
+bool takes_calls_of(const gateway::Place& winner, const gateway::Place& loser) {
+  const auto lies_within = [](const std::string& inner, const std::string& outer) {
+    return outer == "/" || lower_cased(inner + "/").starts_with(lower_cased(outer + "/"));
+  };
+  if (winner.host != loser.host)
+    return loser.host.empty() && (lies_within(winner.path, loser.path) || lies_within(loser.path, winner.path));
+  return same_word(winner.path, loser.path) ? loser.methods.empty() : lies_within(winner.path, loser.path);
+}
+
+/// Names each pair with this route in which a closed route loses calls to one that admits more callers.
+void add_lost_guards(const std::string& name, const gateway::Route& route, const StoredRoutes& all,
+                     std::vector<std::string>& into) {
+  constexpr std::size_t kMostDoubts = 20;
+  gateway::RouteClaims claims = claims_of(all);
+  claims[name] = gateway::claim_of(route);
+  const gateway::RouteMap map(claims);
+  const auto compare = [&](const auto& wide, const auto& closed) {
+    const gateway::Place &place = wide.second->place, &guarded = closed.second->place;
+    if (!wide.second->is_wider_than(*closed.second) || !takes_calls_of(place, guarded)) return;
+    const std::string& path = place.path.size() > guarded.path.size() ? place.path : guarded.path;
+    if (into.size() < kMostDoubts && std::ranges::count(map.serving(place.host, path), &wide) != 0)
+      into.push_back(
+          fmt::format("the route '{}' takes calls of {}{} from the closed route '{}', and admits other callers",
+                      wide.first, place.host, path, closed.first));
+  };
+  const auto& own = *claims.find(name);
+  for (const auto& other : claims) {
+    if (!other.second) continue;
+    compare(own, other);
+    compare(other, own);
+  }
 }
 
 }  // namespace
@@ -47,6 +82,7 @@ std::vector<std::string> doubts_about(const std::string& name, const gateway::Ro
                     other));
   for (const std::string& method : route.place.methods)
     if (std::ranges::count(kUsualMethods, method) == 0) doubts.push_back(method + " is no usual method");
+  add_lost_guards(name, route, all, doubts);
   return doubts;
 }
 

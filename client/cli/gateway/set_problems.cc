@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "broker/core/access/author_rights.h"
 #include "client/cli/base/own_rights.h"
 
 namespace sluice::cli {
@@ -67,6 +68,27 @@ SetProblems problems_of_webhooks(const GatewaySet& set, const StoredWebhooks& we
     if (sees_all && !webhooks.contains(name) && gateway::check_item_name("webhook", name))
       all.push_back({{"queue_without_webhook", false, fmt::format("the queue '{}' has no webhook", queue->name),
                       set.command("webhook remove", name) + " deletes it"}});
+  return all;
+}
+
+SetProblems problems_of_authors(const GatewaySet& set, const StoredRoutes& routes, const StoredWebhooks& webhooks) {
+  broker::ItemReview review;
+  const auto take = [&](const ConfigEntry& entry) { review.set(entry.key, entry.value, entry.by, entry.flags); };
+  for (const auto& [name, route] : routes) take(route.entry);
+  for (const auto& [name, webhook] : webhooks) take(webhook.entry);
+  SetProblems all;
+  for (const auto& found : review.opened()) all.push_back({{found.code, false, found.text, found.advice}});
+  if (!review.has_authors() || !may_read_everything(set.admin(), set.timeout)) return all;
+  using namespace broker::auth_key;
+  const auto rows =
+      set.admin()
+          .read_auth({std::string(kUsers), std::string(kRoles), std::string(kRules), std::string(kIssuers)},
+                     set.timeout)
+          .get();
+  if (!rows) return all;
+  broker::AuthView users;
+  for (const ConfigEntry& row : rows->entries) users.apply(row.key, row.value);
+  for (const auto& found : review.unentitled(users)) all.push_back({{found.code, false, found.text, found.advice}});
   return all;
 }
 

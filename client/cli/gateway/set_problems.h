@@ -14,6 +14,8 @@ using SetProblems = std::vector<SetProblem>;
 
 SetProblems problems_of_routes(const GatewaySet& set, const StoredRoutes& routes);
 SetProblems problems_of_webhooks(const GatewaySet& set, const StoredWebhooks& webhooks, const WebhookQueues& queues);
+/// The gateways report these too. Only an administrator finds the authors' missing rights without them.
+SetProblems problems_of_authors(const GatewaySet& set, const StoredRoutes& routes, const StoredWebhooks& webhooks);
 /// Prints them to stderr.
 void note_problems(const Session& session, const SetProblems& problems);
 

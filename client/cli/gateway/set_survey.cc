@@ -61,7 +61,8 @@ void find_set_problems(const GatewaySet& set, SetSurvey& survey) {
         {{"no_gateway", true, "no gateway is known to serve the routes and webhooks",
           fmt::format("Start one with `sluice-gateway{}`, or read the log of one that runs", set.names.flag())}});
   for (const SetProblems& found :
-       {problems_of_routes(set, survey.routes), problems_of_webhooks(set, survey.webhooks, survey.queues)})
+       {problems_of_routes(set, survey.routes), problems_of_authors(set, survey.routes, survey.webhooks),
+        problems_of_webhooks(set, survey.webhooks, survey.queues)})
     all.insert(all.end(), found.begin(), found.end());
   for (const auto& [id, one] : survey.gateways) {
     if (one.state == kSilentGateway)

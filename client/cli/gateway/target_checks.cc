@@ -119,23 +119,22 @@ bool is_role_in_use(const AuthRows& rows, const std::string& role) {
   return rows.members.contains(role);
 }
 
-void note_unknown_caller(const Session& session, const AuthRows& rows, const std::string& principal) {
+/// Empty: the caller is known.
+std::string doubt_about_caller(const AuthRows& rows, const std::string& principal) {
   const std::string rest = principal.substr(principal.find(':') + 1), name = visible(rest.substr(0, rest.find(':')));
   if (principal.starts_with(broker::kRolePrefix)) {
     if (!is_role_in_use(rows, name))
-      session.note(
-          fmt::format("warning: nobody has the role '{}'; `sluice auth user add NAME --role {}` adds a user with it",
-                      name, shell_word(name)));
+      return fmt::format("nobody has the role '{}'; `sluice auth user add NAME --role {}` adds a user with it", name,
+                         shell_word(name));
   } else if (!principal.starts_with(broker::kUserPrefix) || broker::subject_in(principal)) {
     if (!rows.issuers.contains(name))
-      session.note(fmt::format(
-          "warning: there is no issuer '{}'; `sluice auth issuer add --help` explains how to add it", name));
+      return fmt::format("there is no issuer '{}'; `sluice auth issuer add --help` explains how to add it", name);
   } else if (principal != broker::kEveryUser && !rows.users.contains(name)) {
-    session.note(
-        fmt::format("warning: there is no user '{}'; `sluice auth user add {}` adds it", name, shell_word(name)));
+    return fmt::format("there is no user '{}'; `sluice auth user add {}` adds it", name, shell_word(name));
   } else if (rows.has(broker::role_key(broker::kAdminRole, name))) {
-    session.note(fmt::format("warning: '{}' is an administrator, and gateways accept no administrator's secret", name));
+    return fmt::format("'{}' is an administrator, and gateways accept no administrator's secret", name);
   }
+  return {};
 }
 
 void note_missing_instances(const GatewaySet& set, const std::string& service) {
@@ -148,8 +147,8 @@ void note_missing_instances(const GatewaySet& set, const std::string& service) {
     set.session.note(fmt::format("warning: {}. {}", gateway::grpc_only_text(service), gateway::kGrpcOnlyAdvice));
 }
 
-void note_all_obstacles(const GatewaySet& set, const std::optional<TargetRight>& right,
-                        const std::set<std::string>& callers, bool of_instances) {
+void note_all_obstacles(const GatewaySet& set, const std::optional<TargetRight>& right, const gateway::Route& route,
+                        bool of_instances) {
   if (!may_read_everything(set.admin(), set.timeout)) return;
   const auto catalog = set.admin().catalog(set.names.set, set.timeout).get();
   if (of_instances && catalog && std::ranges::count(catalog->instances, InstanceState::up, &Instance::state) == 0)
@@ -161,7 +160,7 @@ void note_all_obstacles(const GatewaySet& set, const std::optional<TargetRight>&
                         .read({std::string(kUsers), std::string(kRoles), std::string(kRules), std::string(kIssuers)});
   if (!rows) return;
   if (right) note_missing_right(set, *rows, *right);
-  for (const std::string& principal : callers) note_unknown_caller(set.session, *rows, principal);
+  for (const std::string& doubt : unknown_callers(*rows, route)) set.session.note("warning: " + doubt);
 }
 
 }  // namespace
@@ -198,12 +197,19 @@ int prepare_topic(const GatewaySet& set, const gateway::Webhook& webhook) {
   return set.session.complain(fmt::format("cannot check or create the topic '{}'", webhook.topic), told.error());
 }
 
-void note_obstacles(const GatewaySet& set, const gateway::Route& route, bool of_instances) {
+std::vector<std::string> unknown_callers(const AuthRows& rows, const gateway::Route& route) {
   std::set<std::string> callers(route.allow.begin(), route.allow.end());
   for (const auto* const allowances : {&route.limits, &route.quotas})
     for (const std::string& text : *allowances)
       if (text.find(':') != std::string::npos) callers.insert(text.substr(0, text.rfind('=')));
-  note_all_obstacles(set, right_for(route), callers, of_instances);
+  std::vector<std::string> doubts;
+  for (const std::string& principal : callers)
+    if (std::string doubt = doubt_about_caller(rows, principal); !doubt.empty()) doubts.push_back(std::move(doubt));
+  return doubts;
+}
+
+void note_obstacles(const GatewaySet& set, const gateway::Route& route, bool of_instances) {
+  note_all_obstacles(set, right_for(route), route, of_instances);
 }
 
 void note_obstacles(const GatewaySet& set, const gateway::Webhook& webhook, bool of_instances) {

@@ -14,4 +14,8 @@ int prepare_topic(const GatewaySet& set, const gateway::Webhook& webhook);
 void note_obstacles(const GatewaySet& set, const gateway::Route& route, bool of_instances = true);
 void note_obstacles(const GatewaySet& set, const gateway::Webhook& webhook, bool of_instances = true);
 
+struct AuthRows;
+/// Says which of the callers that the route names can't call it.
+std::vector<std::string> unknown_callers(const AuthRows& rows, const gateway::Route& route);
+
 }  // namespace sluice::cli

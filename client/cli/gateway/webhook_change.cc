@@ -95,7 +95,9 @@ int set_webhook(const GatewaySet& set, const WebhookOptions& given) {
     if (const auto tried = set.write(old->entry, value, {given.comment, true}); !tried) return fails(tried.error());
     if (const auto deleted = delete_webhook_queue(set, given.name); !deleted) return fails(deleted.error());
   }
-  const auto revision = set.write(old->entry, value, {given.comment});
+  ConfigEntry entry = old->entry;
+  if (given.take_over) entry.flags ^= 1;  // the broker leaves an equal row alone
+  const auto revision = set.write(entry, value, {given.comment});
   if (!revision) return fails(revision.error());
   const auto repaired = repair_webhook_queue(set, given.name, webhook->topic);
   if (!repaired)
@@ -176,6 +178,7 @@ Command webhook_set_verb(Session& session) {
                .examples = {{"sluice gateway webhook set acme --url https://acme.example/v2", "the receiver has moved"},
                             {"sluice gateway webhook set acme", "its queue was deleted"}},
                .also = {"alter", "update"}};
+  verb.flags.push_back({"--take-over", "", "become its author, even without a change", &given->take_over});
   verb.flags.push_back({"--unset", "FLAG", "take the flag key back", &given->unset, {"key"}});
   verb.flags.push_back(auth_yes_flag(given->yes));
   return gateway_verb(session, *given, std::move(verb),

@@ -26,6 +26,7 @@ void FollowedKeys::take(sluice_config::KeyChanges told) {
     for (const auto& row : rows_)
       if (!kept.contains(row.first)) told.removed.push_back(row.first);
   }
+  if (seen_) seen_(told);
   Changes changes;
   for (const std::string& key : told.removed)
     if (rows_.erase(key) != 0) changes.emplace_back(key, std::nullopt);

@@ -21,6 +21,9 @@ class FollowedKeys {
   /// Follows these keys of the configuration. Without prefixes it follows `_auth`. `what` names the rows for people.
   FollowedKeys(const Context& context, std::string what, std::vector<std::string> prefixes, Changed changed);
 
+  /// `seen` gets the rows with their authors, also those whose values have stayed. The removed ones are complete.
+  void show_rows_to(UniqueFunction<void(const sluice_config::KeyChanges&)> seen) { seen_ = std::move(seen); }
+
   bool has_rows() const { return has_rows_; }
   bool has_row(const std::string& key) const { return rows_.contains(key); }
   bool is_refused() const { return problem_.is_raised(); }
@@ -34,6 +37,7 @@ class FollowedKeys {
 
   const std::string what_, right_;
   Changed changed_;
+  UniqueFunction<void(const sluice_config::KeyChanges&)> seen_;
   std::map<std::string, std::string> rows_;
   bool has_rows_ = false;
   sluice_config::KeyFollower follower_;

@@ -3,6 +3,8 @@
 
 #include "client/cli/apply/kinds.h"
 #include "client/cli/apply/kinds/gateway_items.h"
+#include "client/cli/auth/auth_table.h"
+#include "client/cli/base/own_rights.h"
 #include "client/cli/gateway/gateway_set.h"
 #include "client/cli/gateway/route_doubts.h"
 #include "client/cli/gateway/route_flags.h"
@@ -69,6 +71,47 @@ void check_places(Plan& plan, const StoredRoutes& routes, const Names& changed) 
   }
 }
 
+/// The broker refuses these too, but `diff` may not ask it. `before` has the set as it is stored.
+void check_overlaps(Plan& plan, const gateway::RouteClaims& before, const gateway::RouteClaims& changes) {
+  using Way = gateway::Overlap::Kind;
+  if (plan.options.take_over) return;
+  gateway::find_overlaps(before, changes, [&](const gateway::Overlap& overlap) {
+    const std::string id = id_of(kRoute, overlap.route.first),
+                      owner = plan.owners.owner_of(id_of(kRoute, overlap.other.first));
+    if (overlap.kind == Way::opens)
+      plan.refuse(id, overlap.text() + "; add a closed route for that host and path, or say --take-over");
+    else if (overlap.kind == Way::takes && !owner.empty() && owner != plan.files.owner)
+      plan.refuse(id, fmt::format("{}, which belongs to the owner '{}'; choose another path, or say --take-over",
+                                  overlap.text(), owner));
+    return plan.findings.mistake_count <= Findings::kMostMistakes;
+  });
+}
+
+/// The users, roles and issuers as the plan leaves them; nullopt: the caller may not read them.
+std::optional<AuthRows> planned_callers(const Plan& plan) {
+  using namespace broker::auth_key;
+  if (!may_read_everything(plan.caller)) return std::nullopt;
+  auto keys = plan.admin.read_auth({std::string(kUsers), std::string(kRoles), std::string(kIssuers)}).get();
+  if (!keys) return std::nullopt;
+  std::map<std::string, std::optional<std::string>> planned;
+  if (plan.rows.contains(Stage::access))
+    for (const auto& [rank, row] : plan.rows.at(Stage::access)) planned[row.write.key] = row.write.value;
+  std::erase_if(keys->entries, [&](const ConfigEntry& entry) { return planned.contains(entry.key); });
+  for (const auto& [key, value] : planned)
+    if (value) keys->entries.push_back({.value = *value, .key = key});
+  return AuthRows(*keys);
+}
+
+/// Apply has these warnings among its hints, which `diff` does not run.
+void warn_of_unknown_callers(Plan& plan, const std::map<std::string, gateway::Route>& wanted, const Names& changed) {
+  const auto rows = changed.empty() ? std::nullopt : planned_callers(plan);
+  if (!rows) return;
+  for (const std::string& name : changed)
+    for (const std::string& doubt : unknown_callers(*rows, wanted.at(name)))
+      if (plan.findings.warnings.size() < Findings::kMostMistakes)
+        plan.findings.warnings.push_back({plan.files.things.at(id_of(kRoute, name)), doubt});
+}
+
 class RouteSection final : public Section {
  public:
   void read(const Entry& entry) override {
@@ -90,11 +133,16 @@ class RouteSection final : public Section {
     const auto stored = read_sets(plan.admin, kRoute, names_in(wanted_, left));
     if (!stored) return stored.error();
     std::map<std::string, StoredRoutes> sets;
+    std::map<std::string, gateway::RouteClaims> before, changes;  // by set
     for (const auto& [name, entry] : *stored) {
-      if (left.contains(name))
+      const GatewayItem item(name);
+      before[item.names.set][name] = gateway::claim_of(item.item, entry.value);
+      if (left.contains(name)) {
         plan.write_key(Stage::gateways, plan.leave(kRoute, name, false), entry.key, &entry, std::nullopt);
-      else
-        sets[GatewayItem(name).names.set][name] = {entry, gateway::decode_route(entry.value)};
+        changes[item.names.set][name] = nullptr;
+      } else {
+        sets[item.names.set][name] = {entry, gateway::decode_route(entry.value)};
+      }
     }
     Names changed;
     for (const auto& [name, route] : wanted_) {
@@ -107,6 +155,9 @@ class RouteSection final : public Section {
       if (!old.value) note_unreadable(change);
       compare_routes(change, old.value.value_or(gateway::Route()), route);
       change.credit(old.entry);
+      const gateway::RouteClaimPtr claim = gateway::claim_of(route);
+      changes[item.names.set][name] = claim;
+      if (plan.options.take_over) old.entry.flags = claim->take_over_flags(old.entry.flags);
       plan.write_key(Stage::gateways, change, item.key(kRoute), &old.entry, gateway::encode_route(route));
       plan.hints.emplace_back([names = item.names, added = &route](const Session& session, const Client& client) {
         note_obstacles({session, client, names}, *added, false);
@@ -115,6 +166,8 @@ class RouteSection final : public Section {
       changed.insert(name);
     }
     for (const auto& [set, routes] : sets) check_places(plan, routes, changed);
+    for (const auto& [set, claims] : changes) check_overlaps(plan, before[set], claims);
+    if (plan.options.dry_run) warn_of_unknown_callers(plan, wanted_, changed);
     check_set_sizes(plan, kRoute, *stored, gateway::kMostRoutes);
     return {};
   }
