@@ -16,6 +16,9 @@ inline constexpr std::uint32_t kLongestCallDeadlineMs = 24 * 3'600'000;
 enum class MeshSwitch : std::uint8_t { unset, on, off };
 inline constexpr std::array<std::string_view, 3> kMeshSwitchNames = {"unset", "on", "off"};
 
+/// A client writes this in place of a policy to have the broker turn `unset` into `on`. It is never stored.
+inline constexpr std::string_view kSettleMeshJson = R"({"mesh":"settle"})";
+
 /// With TLS, callers use `mesh`. Otherwise they use the first endpoint, unless it is `mesh`: a later one has another
 /// purpose, such as metrics. nullptr: the instance gets no such calls.
 template <class Place>

@@ -116,7 +116,8 @@ void PlatformService::write_policies(Write write) {
   constexpr std::string_view kWhat = "policies of services";
   const Result<std::uint64_t> revision = validate(write.command);
   if (!revision) return write.done(revision);
-  Result<void> sound = keep_mesh_on(write.command, registry_.table());
+  Result<void> sound = settle_mesh(write.command, registry_);
+  if (sound) sound = keep_mesh_on(write.command, registry_.table());
   if (sound) sound = check_formats(context_, kPolicyFormats, Errc::unsupported, kWhat);
   if (!sound) return write.done(fail(sound.error()));
   if (write.validate_only) return write.done(revision);

@@ -30,6 +30,7 @@ Result<void> check_route_or_policy(const RowChange& row) {
                             kDiscoveryTable));
   const std::string_view service = std::string_view(row.key).substr(row.key.find('/') + 1);
   if (auto legal = check_service_name(service); !legal || !row.value) return legal;
+  if (is_policy && *row.value == kSettleMeshJson) return {};
   if (is_policy) return decode_new_policy(*row.value).map([](const PolicyRow&) {});
   if (auto rollout = decode_rollout(*row.value); !rollout) return fail(rollout.error());
   return decode_split(*row.value).map([](const Split&) {});
@@ -94,6 +95,25 @@ Result<WriteTableCommand> command_of(const Caller& caller, WriteRowsRequest requ
     command.writes.push_back(std::move(write));
   }
   return command;
+}
+
+Result<void> settle_mesh(WriteTableCommand& command, const RegistryView& registry) {
+  for (TableWrite& write : command.writes) {
+    if (!write.key.starts_with(kPolicyKeys) || write.value != kSettleMeshJson) continue;
+    const std::string service = write.key.substr(kPolicyKeys.size());
+    MeshCensus census;
+    registry.for_each(instance_keys(service), [&](const Row&, const Instance& one) {
+      if (one.state() != InstanceState::down) census.count(one.endpoints, false);
+    });
+    const PolicyRow policy = registry.policy(service);
+    if (policy.mesh != MeshSwitch::unset || census.inside == 0 || census.outside != 0)
+      return fail(Errc::conflict,
+                  fmt::format("the mesh of '{}' is set already, or an instance is outside it", service));
+    const Row* const stored = registry.table().find(write.key);
+    write.value = fmt::format(R"({{"mesh":"on","deadline_ms":{},"retry":{}}})", policy.deadline_ms, policy.retry);
+    write.expected_revision = stored == nullptr ? 0 : stored->revision;
+  }
+  return {};
 }
 
 Result<void> keep_mesh_on(WriteTableCommand& command, const TableView& discovery) {

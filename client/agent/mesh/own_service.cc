@@ -9,6 +9,7 @@ namespace {
 
 constexpr std::chrono::seconds kWaitForPolicy{2}, kWritePolicyAgain{5};
 constexpr std::chrono::milliseconds kLookAtWriteEvery{10};
+constexpr char kAllInside[] = "all instances are in the mesh";
 
 bool is_plain_instance(const Instance& one) {
   return one.state != InstanceState::down && !one.endpoints.empty() && called_endpoint(one, true) == nullptr;
@@ -28,7 +29,14 @@ void OwnService::step(const std::string& key) {
   if (writing_ && writing_->ready()) take_answer();
   if (!has_changed_->exchange(false) && key == key_) return;
   key_ = key;
-  if (const auto failure = service_.failure(); failure && !std::exchange(has_complained_, true))
+  const auto failure = service_.failure();
+  // A rule that denies `call` also hides the service from its own servers, so the broker has to decide.
+  if (failure && failure->code == ErrorCode::unauthorized) {
+    is_plaintext_ = false;
+    wanted_ = PolicyWrite{.comment = kAllInside, .settles_mesh = true};
+    return;
+  }
+  if (failure && !std::exchange(has_complained_, true))
     notes_.note(fmt::format("cannot follow the policy of {}, so this agent never sets --mesh on: {}", plan_.service,
                             visible(failure->message)));
   const ServiceSnapshot now = service_.snapshot();
@@ -39,10 +47,11 @@ void OwnService::step(const std::string& key) {
   is_off_ = now.policy.mesh == MeshPolicy::off;
   is_plaintext_ = is_listed_ && !now.tls();
   has_warned_ &= is_plaintext_;
+  if (!is_plaintext_) unreachable_.clear();
   wanted_.reset();
   if (!is_listed_ || now.policy.mesh != MeshPolicy::unset || std::ranges::any_of(now.instances, is_plain_instance))
     return;
-  wanted_ = PolicyWrite{now.policy, now.policy_revision, "all instances are in the mesh"};
+  wanted_ = PolicyWrite{now.policy, now.policy_revision, kAllInside};
   wanted_->policy.mesh = MeshPolicy::on;
 }
 
@@ -54,25 +63,27 @@ void OwnService::take_answer() {
   if (!is_overtaken && !std::exchange(has_complained_, true))
     notes_.note("cannot store the policy --mesh on, and goes on trying: " + visible(written.error().message));
   // The new policy reaches us in a moment.
-  write_at_ = Steady::now() + (is_overtaken ? std::chrono::seconds(1) : kWritePolicyAgain);
+  write_at_ = Steady::now() + (is_overtaken && !service_.stale() ? std::chrono::seconds(1) : kWritePolicyAgain);
 }
 
 bool OwnService::settle_policy() {
   if (!wait_until_) wait_until_ = Steady::now() + kWaitForPolicy;
-  if (wanted_ && !writing_ && !service_.stale() && Steady::now() >= write_at_)
+  if (wanted_ && !writing_ && (wanted_->settles_mesh || !service_.stale()) && Steady::now() >= write_at_)
     writing_ = client_.admin().write_policy(plan_.service, *wanted_);
   if (is_listed_ && !wanted_) wait_until_ = Steady::time_point();
   return Steady::now() >= *wait_until_;
 }
 
 void OwnService::warn_of_plaintext() {
+  // The program may have started again at another address.
+  if (!is_plaintext_ || (!unreachable_.empty() && bind_error(host_, plan_.port) != 0)) unreachable_.clear();
   if (!is_plaintext_ || std::exchange(has_warned_, true)) return;
   std::string harm;
   if (plan_.mode != Mode::envoy)
     harm = ", and this instance gets no calls";
   else if (bind_error(host_, plan_.port) == 0)
-    harm =
-        fmt::format(", and cannot reach this instance, because nothing listens at {}", address_text(host_, plan_.port));
+    unreachable_ = "nothing listens at " + address_text(host_, plan_.port);
+  if (!unreachable_.empty()) harm = ", and cannot reach this instance, because " + unreachable_;
   if (is_off_ || !harm.empty())
     notes_.note(
         fmt::format("warning: {1}, so its callers use plaintext{2}; `sluice service policy {0} --mesh on` sends all "

@@ -20,6 +20,8 @@ class OwnService {
   bool settle_policy();
   /// Call it while the instance is up. It says once what callers without TLS mean for the instance.
   void warn_of_plaintext();
+  /// Why the calls of such callers fail; empty: they don't.
+  const std::string& unreachable() const { return unreachable_; }
   /// The host that callers use. It is empty until the registry has the instance.
   const std::string& host() const { return host_; }
   Steady::time_point due_at() const;
@@ -32,7 +34,7 @@ class OwnService {
   const Client client_;
   const Service service_;
   const std::shared_ptr<std::atomic<bool>> has_changed_ = std::make_shared<std::atomic<bool>>(true);
-  std::string key_, host_;
+  std::string key_, host_, unreachable_;
   std::optional<PolicyWrite> wanted_;
   std::optional<Pending<std::uint64_t>> writing_;
   std::optional<Steady::time_point> wait_until_;

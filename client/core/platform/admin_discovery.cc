@@ -203,8 +203,9 @@ Pending<std::uint64_t> Admin::write_policy(const std::string& service, const Pol
   if (!impl_) return kNoDiscoveryAdmin;
   return send_service_row<std::uint64_t>(
       *impl_, service,
-      {policy_key_of(service), service_policy_json(write.policy), write.expected_revision, write.comment,
-       native::kFeaturePolicies, write.validate_only},
+      {policy_key_of(service),
+       write.settles_mesh ? Result<std::string>(std::string(kSettleMeshJson)) : service_policy_json(write.policy),
+       write.expected_revision, write.comment, native::kFeaturePolicies, write.validate_only},
       timeout, revision_itself);
 }
 

@@ -108,6 +108,9 @@ struct PolicyWrite {
   std::optional<std::uint64_t> expected_revision = {};  ///< 0 = the service must have no policy; nothing = any
   std::string comment = {};
   bool validate_only = false;  ///< the broker makes its checks, and changes nothing
+  /// In place of `policy`: turns `unset` into `on` if all instances are in the mesh, and otherwise fails with `conflict`.
+  /// It is for a server that may not look its service up.
+  bool settles_mesh = false;
 };
 
 /// The instances, the split and the policy of one service at one revision.
