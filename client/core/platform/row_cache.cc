@@ -73,7 +73,7 @@ std::optional<ChangedRows> RowCache::load() const {
     core_.cluster.log(LogLevel::warn, fmt::format("the cache {} is damaged or can't be read, and is ignored", path_));
     return std::nullopt;
   }
-  ChangedRows rows{{}, true, stored.revision(), stored.profile()};
+  ChangedRows rows{{}, true, stored.revision(), stored.profile(), !stored.synced()};
   for (const native::pb::Config::Entry& entry : stored.entries()) rows.by_key[entry.row().key()] = entry;
   return rows;
 }
@@ -130,6 +130,7 @@ void RowCache::write() {
   next_write_ = core_.runtime->clock().steady() + kCacheEvery;
   native::pb::Config stored;
   stored.set_whole(true);
+  stored.set_synced(true);  // earlier libraries leave it out
   stored.set_revision(rows_.revision);
   stored.set_profile(rows_.profile);
   for (const auto& [key, entry] : rows_.by_key) *stored.add_entries() = entry;

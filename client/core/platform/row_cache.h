@@ -19,6 +19,7 @@ struct ChangedRows {
   bool whole = false;  ///< all other rows are gone
   std::uint64_t revision = 0;
   std::string profile;
+  bool may_lack_policy = false;  ///< the rows are from the cache of an earlier library
 };
 
 class RowCache {

@@ -116,6 +116,9 @@ std::vector<InstanceChange> Service::Impl::merge(const ChangedRows& rows) {
   for (const std::string& key : gone)
     if (auto before = balancer.remove(key)) changes.push_back({std::move(before), std::nullopt});
   take_policy(policy, rows.whole);
+  // The unknown policy may be `on`, so calls stay with the instances in the mesh until the broker answers.
+  if (rows.may_lack_policy && policy_revision == 0 && balancer.census().up_inside != 0)
+    balancer.set_policy({MeshPolicy::on});
   return changes;
 }
 
