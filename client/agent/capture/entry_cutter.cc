@@ -12,6 +12,15 @@ namespace {
 
 bool is_indented(std::string_view line) { return line.starts_with(' ') || line.starts_with('\t'); }
 
+bool names_goroutine(std::string_view line) { return line.starts_with("goroutine ") && line.ends_with("]:"); }
+
+/// Go's runtime indents only the place of each call.
+bool continues_panic(std::string_view line) {
+  const bool is_call = line.ends_with(')') && line.find('(') < line.find(' ');
+  return is_call || line.empty() || line.starts_with("[signal ") || line.starts_with("created by ") ||
+         line == "runtime stack:" || line.ends_with(" frames elided...");
+}
+
 }  // namespace
 
 void EntryCutter::add(std::string_view bytes, Time now, std::int64_t wall_ns) {
@@ -48,6 +57,8 @@ void EntryCutter::end_line() {
   }
   const bool joins = continues_entry();
   in_traceback_ = line_ == kTraceback || (joins && in_traceback_ && is_indented(line_));
+  in_panic_ = (joins && in_panic_) || line_.starts_with("panic: ") || line_.starts_with("fatal error: ") ||
+              names_goroutine(line_);
   if (joins) {
     held_.text.append("\n").append(line_);
   } else {
@@ -63,6 +74,7 @@ void EntryCutter::end_line() {
 bool EntryCutter::continues_entry() const {
   if (!due_ || held_.text.size() + line_.size() >= kMostBytes) return false;
   if (held_.text.starts_with('{') && held_.text.ends_with('}')) return false;  // it would be JSON no longer
+  if (names_goroutine(line_) || (in_panic_ && continues_panic(line_))) return true;
   return (is_indented(line_) && !has_padded_level(line_)) || in_traceback_ || line_.starts_with("Caused by: ");
 }
 

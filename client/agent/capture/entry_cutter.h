@@ -48,6 +48,7 @@ class EntryCutter {
   LogEntry held_;
   std::optional<Time> due_;    ///< none: `held_` is no entry
   bool in_traceback_ = false;  ///< Python's ends with a line that is not indented
+  bool in_panic_ = false;      ///< of Go
 };
 
 }  // namespace sluice::agent
