@@ -28,7 +28,7 @@ inline constexpr Millis kBrokerPatience = std::chrono::seconds(10);
 
 /// docs/reference/gateway.md lists these. Tests make them small.
 struct Bounds {
-  std::size_t held_bytes = 128U << 20, otlp_bytes = 128U << 20, kept_bytes = 64U << 20;
+  std::size_t held_bytes = 128U << 20, otlp_request_bytes = 64U << 20, kept_bytes = 64U << 20;
   std::size_t calls_of_a_service = 1'024;
   std::size_t ring_bytes = 16U << 20, all_rings_bytes = 256U << 20, catching_up = 64;
   std::size_t buckets = 1'000'000, tokens = 100'000, metered_callers = 100'000;

@@ -21,6 +21,6 @@ struct Form {
 };
 
 /// Errors: malformed, too_large.
-base::Result<std::string> decode(Form form, std::string body);
+base::Result<std::string> decode(Form form, std::string body, Limits limits);
 
 }  // namespace sluice::gateway::otlp

@@ -17,7 +17,13 @@ std::string_view text_in(std::string_view message, std::uint32_t number) {
   return text;
 }
 
-std::string tail_of(std::string_view url) { return url.empty() ? std::string() : field_of(kSchemaUrlField, url); }
+std::string tail_of(std::string_view url) {
+  return url.empty() ? std::string() : field_of(kSchemaUrlField, up_to_a_record(url));
+}
+
+void add_to_head(std::string& head, std::string_view field) {
+  if (head.size() < telemetry::kMostRecordBytes) head += up_to_a_record(field);
+}
 
 bool is_id(std::string_view id, std::size_t bytes) {
   return id.size() == bytes && id.find_first_not_of('\0') != std::string_view::npos;
@@ -28,7 +34,7 @@ void copy_resource(std::string_view resource, Origin& origin, std::string& kept)
   for (FieldReader reader(resource); reader.next_field();) {
     if (reader.tag() != kAttribute) {
       reader.skip();
-      kept += reader.whole();
+      add_to_head(kept, reader.whole());
       continue;
     }
     const std::string_view attribute = reader.get_text(), key = text_in(attribute, kKey),
@@ -37,9 +43,10 @@ void copy_resource(std::string_view resource, Origin& origin, std::string& kept)
     if (key == "service.name") {
       if (!origin.service.empty() || value.empty()) continue;
       origin.service = value;
-      kept += field_of(kAttribute, field_of(kKey, key) + field_of(kValue, field_of(kStringValue, value)));
+      kept +=
+          field_of(kAttribute, field_of(kKey, key) + field_of(kValue, field_of(kStringValue, up_to_a_record(value))));
     } else if (key != "process.command_args" && key != "process.command_line") {
-      kept += reader.whole();
+      add_to_head(kept, reader.whole());
     }
   }
 }
@@ -67,8 +74,8 @@ Envelope read_scope(std::string_view inner_envelope) {
   for (FieldReader reader(inner_envelope); reader.next_field();) {
     const std::uint32_t number = reader.tag();
     reader.skip();
-    if (number == kHeadField) envelope.head += reader.whole();
-    if (number == kSchemaUrlField) envelope.tail = reader.whole();
+    if (number == kHeadField) add_to_head(envelope.head, reader.whole());
+    if (number == kSchemaUrlField) envelope.tail = up_to_a_record(reader.whole());
   }
   return envelope;
 }

@@ -42,7 +42,8 @@ class Inspection {
       if (reader.whole().size() - content.size() - tag_bytes > kMostNumberBytes)
         return refuse(shape, "a field of a wrong size");
       if (field.kind == Kind::message && !passes(*field.message, content, depth + 1)) return false;
-      if (field.kind == Kind::text) has_flaws |= !is_ascii(content) && !is_utf8(content);
+      if (field.kind == Kind::text && !is_ascii(content) && !is_utf8(content))
+        note_bad_text(up_to_a_record(content), depth);
       if (field.kind == Kind::reference) has_flaws |= !content.empty() && content.size() != field.id_bytes;
     }
     return true;
@@ -51,9 +52,15 @@ class Inspection {
   }
 
   bool has_flaws = false;
+  std::size_t growth_bytes = 0;  ///< the most that the repairs add
   std::string error;
 
  private:
+  [[gnu::cold]] void note_bad_text(std::string_view text, int depth) {
+    has_flaws = true;
+    // The size of each message around it may need another byte.
+    growth_bytes += to_utf8(text).size() - text.size() + static_cast<std::size_t>(depth);
+  }
   [[gnu::cold]] bool refuse(const Shape& shape, std::string_view what) {
     error =
         fmt::format("the body is no export request: its {} has {}. Check the path, Content-Type and Content-Encoding",
@@ -83,15 +90,15 @@ void rewrite(const Shape& shape, std::string_view message, Ids ids, protozero::p
       reader.skip();
       output += reader.whole();
     } else if (const std::string_view content = reader.get_text();
-               content.empty() || (field.kind == Kind::text && is_ascii(content))) {
+               content.empty() || (field.kind == Kind::text && (is_ascii(content) || is_utf8(content)))) {
       output += reader.whole();
     } else if (field.kind == Kind::text) {
-      writer.add_string(number, to_utf8(content));
+      writer.add_string(number, to_utf8(up_to_a_record(content)));
     } else if (field.kind == Kind::message) {
       protozero::pbf_writer inner(writer, number);
       rewrite(*field.message, content, ids, inner, output);
     } else {
-      const std::string id = ids == Ids::hex ? id_of_hex(content) : std::string(content);
+      const std::string id = ids == Ids::hex ? id_of_hex(content) : std::string(up_to_a_record(content));
       writer.add_bytes(number, id.data(), field.kind == Kind::own_id || id.size() == field.id_bytes ? id.size() : 0);
     }
   }
@@ -99,12 +106,15 @@ void rewrite(const Shape& shape, std::string_view message, Ids ids, protozero::p
 
 }  // namespace
 
-base::Result<std::string> mended(const Shape& shape, std::string message, Ids ids) {
+base::Result<std::string> mended(const Shape& shape, std::string message, Ids ids, Limits limits) {
   Inspection inspection;
   if (!inspection.passes(shape, message, 1)) return fail(Errc::malformed, std::move(inspection.error));
   if (!inspection.has_flaws && ids == Ids::bytes) return message;
+  constexpr std::size_t kBytesOfOpenSizes = std::size_t{5} * kMostDepth;
+  const std::size_t most_bytes = message.size() + inspection.growth_bytes;
+  if (most_bytes > limits.decoded_bytes()) return fail(Errc::too_large, limits.too_large());
   std::string output;
-  output.reserve(message.size());
+  output.reserve(most_bytes + kBytesOfOpenSizes);
   protozero::pbf_writer writer(output);
   rewrite(shape, message, ids, writer, output);
   return output;

@@ -10,7 +10,7 @@ namespace sluice::gateway::otlp {
 
 enum class Ids : std::uint8_t { bytes, hex };
 
-/// The ids of the result are bytes. A message without a flaw is not copied. Errors: malformed.
-base::Result<std::string> mended(const Shape& shape, std::string message, Ids ids);
+/// The ids of the result are bytes. A message without a flaw is not copied. Errors: malformed, too_large.
+base::Result<std::string> mended(const Shape& shape, std::string message, Ids ids, Limits limits);
 
 }  // namespace sluice::gateway::otlp

@@ -46,12 +46,14 @@ class Schema {
 
  private:
   const Shape& add(const protobuf::Descriptor& message) {
-    const auto [place, is_new] = shapes_.try_emplace(message.full_name(), Shape{message.name(), {}});
+    const auto [place, is_new] = shapes_.try_emplace(message.full_name(), Shape{message.name(), message.full_name()});
     Shape& shape = place->second;
     for (int nth = 0; is_new && nth < message.field_count(); ++nth) {
       const auto number = static_cast<std::size_t>(message.field(nth)->number());
       shape.fields.resize(std::max(shape.fields.size(), number + 1));
       shape.fields[number] = describe(*message.field(nth));
+      for (const std::string& name : {message.field(nth)->name(), message.field(nth)->json_name()})
+        shape.numbers[name] = static_cast<std::uint32_t>(number);
     }
     return shape;
   }
@@ -81,15 +83,14 @@ const Schema& schema() {
 
 const Shape& shape_of(Signal signal) { return schema().shape(names_of(signal).message); }
 
-base::Result<std::string> protobuf_of_json(Signal signal, std::string_view json) {
+base::Result<std::string> protobuf_of_json(const Shape& shape, std::string_view json) {
   constexpr std::size_t kMostQuotedBytes = 300;
   const protobuf::LogSilencer silence;
   protobuf::util::JsonParseOptions options;
   options.ignore_unknown_fields = true;
   std::string binary;
-  const auto status =
-      protobuf::util::JsonToBinaryString(schema().resolver(), "otlp/" + std::string(names_of(signal).message),
-                                         {json.data(), json.size()}, &binary, options);
+  const auto status = protobuf::util::JsonToBinaryString(schema().resolver(), "otlp/" + shape.full_name,
+                                                         {json.data(), json.size()}, &binary, options);
   if (status.ok()) return binary;
   std::string why = to_utf8(status.message().substr(0, kMostQuotedBytes).ToString());
   std::ranges::replace(why, '\n', ' ');

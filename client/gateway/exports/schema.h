@@ -2,6 +2,7 @@
 // its first use. Only schema.cc includes libprotobuf. Thread safety: any thread. Owner: client/gateway/exports.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -28,14 +29,15 @@ struct Shape {
 
   Field field(std::uint32_t number) const { return number < fields.size() ? fields[number] : Field(); }
 
-  std::string name;
-  std::vector<Field> fields;  ///< by their numbers
+  std::string name, full_name;
+  std::vector<Field> fields = {};                                  ///< by their numbers
+  std::map<std::string, std::uint32_t, std::less<>> numbers = {};  ///< by both names that a field may have in JSON
 };
 
 /// The shape of an export request. A single metric in it counts as plain bytes.
 const Shape& shape_of(Signal signal);
 /// Turns JSON into Protobuf, and leaves unknown fields out. Ids keep their digits of hex. Errors: malformed.
-base::Result<std::string> protobuf_of_json(Signal signal, std::string_view json);
+base::Result<std::string> protobuf_of_json(const Shape& shape, std::string_view json);
 /// A FileDescriptorSet, as protoc has written it.
 std::string_view schema_descriptors();
 

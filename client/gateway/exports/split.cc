@@ -1,5 +1,7 @@
 #include "client/gateway/exports/split.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <map>
 #include <utility>
@@ -10,8 +12,14 @@
 namespace sluice::gateway::otlp {
 namespace {
 
-/// These cover the memory of a plan, its headers, and the producer's notes about it.
-constexpr std::size_t kBytesOfAPlan = 768, kBytesOfARun = 192;
+/// These cover the memory of each object, and its entries in the indexes.
+constexpr std::size_t kBytesOfAPlan = 240, kBytesOfARun = 48, kBytesOfAnEnvelope = 128;
+
+/// A small request must not become a flood of records.
+struct SplitBounds {
+  std::size_t plan_bytes, record_bytes;
+  bool hold(const Split& made) const { return made.plan_bytes <= plan_bytes && made.record_bytes <= record_bytes; }
+};
 
 /// Splits the items of one resource.
 class Splitter {
@@ -19,10 +27,10 @@ class Splitter {
   Splitter(Signal signal, std::string_view outer_envelope, Split& into)
       : signal_(signal), split_(into), origin_(read_origin(outer_envelope)) {}
 
-  void take_scope(std::string_view inner_envelope) {
+  void take_scope(std::string_view inner_envelope, SplitBounds bounds) {
     scope_ = read_scope(inner_envelope);
     kept_scope_ = nullptr;
-    for (FieldReader reader(inner_envelope); split_.bytes <= kMostBytesAsRecords && reader.next_field();) {
+    for (FieldReader reader(inner_envelope); bounds.hold(split_) && reader.next_field();) {
       if (reader.tag() != kContentField) {
         reader.skip();
         continue;
@@ -57,8 +65,7 @@ class Splitter {
     plan->has_error |= span.is_error;
     for (const std::string_view linked : span.linked_traces) {
       if (!links_.emplace(span.trace, linked).second) continue;
-      split_.records.push_back({.service = service_, .key = linked, .linked_from = span.trace});
-      split_.bytes += kBytesOfAPlan;
+      add_plan({.service = service_, .key = linked, .linked_from = span.trace});
     }
     return {};
   }
@@ -74,8 +81,14 @@ class Splitter {
   std::size_t bytes_of_origin() const { return origin_.envelope.most_bytes() + origin_.instance.size(); }
 
   const Envelope* keep(const Envelope& envelope) {
-    split_.bytes += envelope.most_bytes();
+    split_.plan_bytes += kBytesOfAnEnvelope + envelope.most_bytes();
     return &split_.envelopes.emplace_back(envelope);
+  }
+
+  RecordPlan& add_plan(RecordPlan plan) {
+    split_.plan_bytes += kBytesOfAPlan;
+    split_.record_bytes += kBytesAroundARecord;
+    return split_.records.emplace_back(std::move(plan));
   }
 
   /// Replaces `plan` with a new one if it is missing or full.
@@ -85,19 +98,18 @@ class Splitter {
     const bool has_scope = plan != nullptr && plan->runs.back().scope == kept_scope_;
     std::size_t more_bytes = field.size() + (has_scope ? 0 : scope_.most_bytes());
     if (plan == nullptr || plan->most_bytes + more_bytes > telemetry::kMostRecordBytes) {
-      plan = &split_.records.emplace_back(RecordPlan{.service = service_, .resource = kept_resource_, .key = key});
+      plan = &add_plan({.service = service_, .resource = kept_resource_, .key = key});
       more_bytes = bytes_of_origin() + scope_.most_bytes() + field.size();
-      split_.bytes += kBytesOfAPlan;
     }
     if (!plan->runs.empty() && plan->runs.back().items.end() == field.begin()) {
       plan->runs.back().items = {plan->runs.back().items.begin(), field.end()};
     } else {
       plan->runs.push_back({kept_scope_, field});
-      split_.bytes += kBytesOfARun;
+      split_.plan_bytes += kBytesOfARun;
     }
     ++plan->items;
     plan->most_bytes += more_bytes;
-    split_.bytes += more_bytes;
+    split_.record_bytes += more_bytes;
   }
 
   const Signal signal_;
@@ -133,17 +145,21 @@ void Rejections::add(std::uint64_t count, std::string_view why) {
     reasons.append(reasons.empty() ? "" : " ").append(why);
 }
 
-base::Result<Split> split(Signal signal, std::string_view request) {
+base::Result<Split> split(Signal signal, std::string_view request, Limits limits) {
+  const SplitBounds bounds{limits.plan_bytes(), std::max<std::size_t>(64U << 20, 16 * request.size())};
   Split result;
   for (FieldReader resources(request); resources.next(kEnvelopeField);) {
     const std::string_view outer_envelope = resources.get_text();
     Splitter splitter(signal, outer_envelope, result);
     for (FieldReader scopes(outer_envelope); scopes.next(kContentField);) {
-      splitter.take_scope(scopes.get_text());
-      if (result.bytes > kMostBytesAsRecords)
-        return fail(Errc::too_large,
-                    "a request takes at most 64 MiB as records, and each trace's record repeats the resource. Make the "
-                    "exporter's batches or the resource smaller");
+      splitter.take_scope(scopes.get_text(), bounds);
+      if (!bounds.hold(result))
+        return fail(
+            Errc::too_large,
+            fmt::format(
+                "this request may become at most {} MiB of records, and about {} of them. Each trace has its own, "
+                "which repeats the resource. Make the exporter's batches or the resource smaller",
+                bounds.record_bytes >> 20, bounds.plan_bytes / (kBytesOfAPlan + kBytesOfARun) / 1'000 * 1'000));
     }
   }
   return result;

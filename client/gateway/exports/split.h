@@ -27,6 +27,8 @@ struct Rejections {
   std::string reasons = {};
 };
 
+inline constexpr std::size_t kBytesAroundARecord = 640;
+
 struct RecordPlan {
   /// Items that follow each other in the request, with their tags.
   struct Run {
@@ -42,6 +44,9 @@ struct RecordPlan {
   std::size_t items = 0, most_bytes = 0;
   std::uint64_t highest = 0;  ///< the severity of lines, or the milliseconds of spans
   bool has_error = false;
+
+  /// The memory of the written record, with its headers and the producer's notes about it.
+  std::size_t written_bytes() const { return most_bytes + kBytesAroundARecord; }
 };
 
 /// Its plans refer to its other members, so it can only be moved.
@@ -54,11 +59,12 @@ struct Split {
   std::list<Envelope> envelopes;
   std::list<RecordPlan> records;
   Rejections rejections;
-  std::size_t bytes = 0;  ///< of the plans and of their written records
+  std::size_t plan_bytes = 0;    ///< the memory of this object
+  std::size_t record_bytes = 0;  ///< the sum of the records' written_bytes()
 };
 
 /// `request` is a result of decode(), and must outlive the result. Errors: too_large.
-base::Result<Split> split(Signal signal, std::string_view request);
+base::Result<Split> split(Signal signal, std::string_view request, Limits limits);
 
 std::string topic_of(Signal signal, std::string_view service);
 

@@ -1,10 +1,12 @@
-// Two additions to protozero. Pure. Owner: client/gateway/exports.
+// Additions to protozero. Pure. Owner: client/gateway/exports.
 #pragma once
 
 #include <protozero/pbf_reader.hpp>
 #include <protozero/pbf_writer.hpp>
 #include <string>
 #include <string_view>
+
+#include "client/telemetry/topics.h"
 
 namespace sluice::gateway::otlp {
 
@@ -27,6 +29,9 @@ class FieldReader : public protozero::pbf_reader {
  private:
   const char* start_ = nullptr;
 };
+
+/// Cuts bytes that fit no record, so that they are not copied whole. Their items are still too large, and get rejected.
+inline std::string_view up_to_a_record(std::string_view bytes) { return bytes.substr(0, telemetry::kMostRecordBytes); }
 
 /// Returns a field with a text, with bytes or with a message.
 inline std::string field_of(std::uint32_t number, std::string_view content) {

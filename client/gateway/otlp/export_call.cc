@@ -13,13 +13,13 @@
 namespace sluice::gateway::otlp {
 namespace {
 
-constexpr Refusal kLargeRequest{413, refusals::kLargeBody.reason, kTooLarge},
-    kNoLogin{401, refusals::kLoginRequired.reason,
-             "Send a valid secret or token: OTEL_EXPORTER_OTLP_HEADERS=Authorization=Bearer%20SECRET"},
+constexpr Refusal kNoLogin{401, refusals::kLoginRequired.reason,
+                           "Send a valid secret or token: OTEL_EXPORTER_OTLP_HEADERS=Authorization=Bearer%20SECRET"},
     kNotStored{503, refusals::kUnavailable.reason,
                "The broker has not confirmed the records. Try again. `sluice gateway status` has the cause."},
     kNoRoom{503, "disk_nearly_full", "A disk of the broker is nearly full, so it takes no telemetry. Try again later."},
     kBusy{503, refusals::kOverloaded.reason, "The gateway holds as many export requests as it may. Try again."};
+constexpr Millis kStoredWithin = kPatience + Millis(500);  // the producer's own error comes first, and says more
 constexpr Right kToProduce{Resource::topic, Operation::write};
 
 bool may_write(const BrokerLogin& sender, std::string_view service) {
@@ -37,6 +37,7 @@ std::string lacks_right_for(const Caller& caller, std::string_view service) {
 
 /// The side thread has it alone during the call's turn.
 struct ExportCall::Cargo {
+  std::optional<Budget::Share> body_memory;  ///< none: the body had no room, or is decoded
   Budget::Share memory;
   std::string request = {};  ///< the body, and later the result of decode()
   Split split = {};
@@ -70,7 +71,7 @@ ExportCall::ExportCall(Receiver& receiver, web::Exchange& exchange, OtlpFigures&
     : receiver_(receiver),
       exchange_(exchange),
       figures_(figures),
-      cargo_(std::make_shared<Cargo>(Cargo{Budget::Share(receiver.memory_)})),
+      cargo_(std::make_shared<Cargo>(Cargo{Budget::Share(receiver.bodies_), Budget::Share(receiver.decoded_)})),
       deadline_(receiver.context_.clock, [this] { refuse(when_late_, "the request was not stored in time"); }) {}
 
 void ExportCall::begin() {
@@ -78,15 +79,16 @@ void ExportCall::begin() {
   const auto form = form_of(exchange_.request());
   if (!form) return refuse(form.error());
   form_ = *form;
+  is_export_ = true;
   const auto sender = receiver_.senders_.identify(exchange_, kNoLogin);
   if (!sender) return refuse(sender.error().refusal, sender.error().cause);
-  if (exchange_.request().length.value_or(0) > most_body_bytes()) return refuse(kLargeRequest);
+  if (exchange_.request().length.value_or(0) > most_body_bytes()) return refuse_as_large();
   deadline_.set(std::chrono::seconds(30));
   read();
 }
 
 std::size_t ExportCall::most_body_bytes() const {
-  return kMostRequestBytes + (form_.encoding == Encoding::grpc ? web::kGrpcPrefixBytes : 0);
+  return receiver_.limits_.request_bytes + (form_.encoding == Encoding::grpc ? web::kGrpcPrefixBytes : 0);
 }
 
 void ExportCall::read() {
@@ -95,24 +97,36 @@ void ExportCall::read() {
   });
 }
 
-/// A body takes its memory as its bytes arrive, so a mere Content-Length takes none.
-void ExportCall::take(const web::Piece& piece) {
+void ExportCall::refuse_as_large() { refuse({413, refusals::kLargeBody.reason, receiver_.limits_.too_large()}); }
+
+/// A body takes its memory as its bytes arrive, so a mere Content-Length takes none. Without room, it is read and dropped.
+void ExportCall::hold(const web::Piece& piece) {
+  if (!cargo_->body_memory) return;
   std::string& body = cargo_->request;
-  const std::size_t size = body.size() + piece.bytes.size();
-  if (size > most_body_bytes()) return refuse(kLargeRequest);
-  if (size > room_) {
-    const std::size_t room =
-        piece.last ? size : std::min(4 * size, exchange_.request().length.value_or(most_body_bytes()));
-    if (!cargo_->memory.take(room - room_)) return refuse(kBusy);
-    room_ = room;
+  if (body_bytes_ > room_) {
+    std::size_t room = piece.last ? body_bytes_ : exchange_.request().length.value_or(most_body_bytes());
+    while (room / 4 >= body_bytes_) room /= 4;
     std::string larger;  // a string that has bytes would double its size
+    if (!cargo_->body_memory->take(room - room_)) {
+      body.swap(larger);
+      return cargo_->body_memory.reset();
+    }
+    room_ = room;
     larger.reserve(room);
     body.swap(larger.append(body));
   }
   body += piece.bytes;
+}
+
+void ExportCall::take(const web::Piece& piece) {
+  body_bytes_ += piece.bytes.size();
+  if (body_bytes_ > most_body_bytes()) return refuse_as_large();
+  hold(piece);
+  if (!cargo_->body_memory) when_late_ = kBusy;
   figures_.bytes += piece.bytes.size();
   if (!piece.last) return read();
   // These come behind the body, because some exporters take an earlier answer for a broken connection.
+  if (!cargo_->body_memory) return refuse(kBusy);
   if (receiver_.broker_away_.is_raised()) return refuse(kNotStored, "the gateway does not reach its broker");
   if (receiver_.disks_.is_nearly_full()) return refuse(kNoRoom);
   when_late_ = kBusy;
@@ -126,14 +140,14 @@ UniqueFunction<void()> ExportCall::take_turn() {
   deadline_.clear();
   const auto tell =
       receiver_.context_.on_loop(life_, [this](const base::Result<void>& decoded) { on_decoded(decoded); });
-  return [cargo = cargo_, form = form_, tell] {
+  return [cargo = cargo_, form = form_, limits = receiver_.limits_, tell] {
     const auto split_request = [&](std::string request) {
       cargo->request = std::move(request);
-      return split(form.signal, cargo->request).map([&](Split made) { cargo->split = std::move(made); });
+      return split(form.signal, cargo->request, limits).map([&](Split made) { cargo->split = std::move(made); });
     };
     // OTLP ignores unknown fields. So any object of JSON is a valid request, and its sender may only get a warning.
     const bool seems_filled = form.encoding == Encoding::json && std::ranges::count(cargo->request, '"') > 2;
-    const auto decoded = decode(form, std::move(cargo->request)).and_then(split_request);
+    const auto decoded = decode(form, std::move(cargo->request), limits).and_then(split_request);
     if (decoded && seems_filled && cargo->split.records.empty() && cargo->split.rejections.items == 0)
       cargo->split.rejections.add(
           0, "The request has no items of this path's signal. Compare its fields with OTLP 1.0 or later.");
@@ -143,11 +157,13 @@ UniqueFunction<void()> ExportCall::take_turn() {
 
 void ExportCall::on_decoded(const base::Result<void>& decoded) {
   if (!decoded) {
-    const Refusal& kind = decoded.error().code == Errc::too_large ? kLargeRequest : refusals::kBadRequest;
+    const Refusal& kind = decoded.error().code == Errc::too_large ? refusals::kLargeBody : refusals::kBadRequest;
     return refuse({kind.status, kind.reason, decoded.error().message});
   }
   const Split& made = cargo_->split;
-  if (!cargo_->memory.take(std::max(cargo_->request.capacity(), room_) - room_ + made.bytes)) return refuse(kBusy);
+  const std::size_t window_bytes = std::min(made.record_bytes, receiver_.limits_.window_bytes());
+  if (!cargo_->memory.take(cargo_->request.capacity() + made.plan_bytes + window_bytes)) return refuse(kBusy);
+  cargo_->body_memory.reset();
   // The login may have ended while the body came.
   const auto sender = receiver_.senders_.identify(exchange_, kNoLogin);
   if (!sender) return refuse(sender.error().refusal, sender.error().cause);
@@ -159,7 +175,7 @@ void ExportCall::on_decoded(const base::Result<void>& decoded) {
       if (!may_write(*sender, service)) denied.emplace(service, lacks_right_for(*sender->caller, service));
   reject_services(denied);
   when_late_ = kNotStored;
-  deadline_.set(kPatience + Millis(500));  // the producer's own error comes first, and says more
+  deadline_.set(kStoredWithin);
   store();
 }
 
@@ -193,12 +209,18 @@ void ExportCall::store() {
 }
 
 void ExportCall::publish() {
+  std::vector<const RecordPlan*> window;
+  for (std::size_t bytes = 0; !unstored_.empty(); unstored_.pop_front()) {
+    bytes += unstored_.front()->written_bytes();
+    if (bytes > receiver_.limits_.window_bytes()) break;
+    window.push_back(unstored_.front());
+  }
   const auto delivery = std::make_shared<Delivery>();
   delivery->cargo = cargo_;
-  delivery->missing = unstored_.size();
+  delivery->missing = window.size();
   delivery->tell =
       receiver_.context_.on_loop(life_, [this](const std::shared_ptr<Delivery>& done) { on_delivery(*done); });
-  for (const RecordPlan* plan : std::exchange(unstored_, {}))
+  for (const RecordPlan* plan : window)
     receiver_.producer().publish(topic_of(form_.signal, plan->service), receiver_.writer_.write(form_.signal, *plan),
                                  [delivery, plan](const Result<Published>& outcome) {
                                    if (delivery->note(*plan, outcome)) delivery->tell(delivery);
@@ -208,41 +230,47 @@ void ExportCall::publish() {
 void ExportCall::on_delivery(const Delivery& delivery) {
   figures_.stored += delivery.stored_items;
   if (delivery.failures.empty()) receiver_.cannot_publish_.clear();
+  bool lacks_topic = false;
   for (const auto& [code, failure] : delivery.failures) {
     if (code == ErrorCode::unknown_topic || code == ErrorCode::unknown_topic_id) {
       for (const RecordPlan* plan : failure.records) receiver_.topics_.forget(topic_of(form_.signal, plan->service));
-      unstored_.insert(unstored_.end(), failure.records.begin(), failure.records.end());
+      lacks_topic = true;
+      unstored_.insert(unstored_.begin(), failure.records.begin(), failure.records.end());
     } else if (code == ErrorCode::too_large || code == ErrorCode::invalid_record) {
       const std::string why = fmt::format("The topic's settings refuse a record: {}.", failure.example.message);
       for (const RecordPlan* plan : failure.records) rejections_.add(plan->items, why);
     } else {
       receiver_.cannot_publish_.raise("the gateway can't store telemetry", asking_for(kGatewaysRight, failure.example));
-      receiver_.cannot_publish_ends_.set(kProblemLasts);
       return refuse(kNotStored, failure.example.message);
     }
   }
-  if (!unstored_.empty() && std::exchange(has_retried_, true)) return refuse(kNotStored, "a topic was deleted");
-  store();
+  if (lacks_topic) return std::exchange(has_retried_, true) ? refuse(kNotStored, "a topic was deleted") : store();
+  if (unstored_.empty()) return succeed();
+  has_retried_ = false;
+  deadline_.set(kStoredWithin);
+  publish();
 }
 
 void ExportCall::succeed() {
   figures_.rejected += rejections_.items;
-  if (!rejections_.reasons.empty()) note_error(rejections_.reasons);
+  if (!rejections_.reasons.empty()) note_error(rejections_.reasons, rejections_.items != 0);
   answer_success(exchange_, form_, rejections_);
   end();
 }
 
 void ExportCall::refuse(const Refusal& refusal, std::string_view cause) {
   ++figures_.refusals[std::string(refusal.reason)];
-  note_error(cause.empty() ? refusal.detail : cause);
+  // The other causes of a 503 have their own problems.
+  note_error(cause.empty() ? refusal.detail : cause, refusal.status != 503 || refusal.reason == kBusy.reason);
   answer_refusal(exchange_, refusal);
   end();
 }
 
-void ExportCall::note_error(std::string_view text) {
+void ExportCall::note_error(std::string_view text, bool is_problem) {
   constexpr std::size_t kMostBytes = 1'000;
   figures_.last_error = fmt::format("from {}: {}", exchange_.peer().address_text, text.substr(0, kMostBytes));
   figures_.last_error_ms = receiver_.context_.clock.wall().count();
+  if (is_problem && is_export_ && form_.signal != Signal::metrics) receiver_.report_refusal(figures_.last_error);
 }
 
 /// The exchange lasts until the exporter has read the answer.
@@ -250,7 +278,7 @@ void ExportCall::end() {
   unlink();
   deadline_.clear();
   life_.renew();
-  unstored_ = std::vector<const RecordPlan*>();
+  unstored_ = std::deque<const RecordPlan*>();
   cargo_.reset();
 }
 

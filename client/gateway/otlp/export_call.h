@@ -3,13 +3,15 @@
 //   login -> body -> turn on the side thread -> rights -> topics -> records -> answer
 //                                                            ^---------' once more, if a topic was deleted
 //
+// The producer gets the records of a large request in several windows.
+//
 // Invariants: a success means that each item is durable or counted as rejected. The request's memory counts for as long as
 // the side thread or the producer has it, even if the exporter leaves. Thread safety: the loop's thread. Owner: the exchange.
 #pragma once
 
+#include <deque>
 #include <memory>
 #include <string>
-#include <vector>
 
 #include "client/gateway/otlp/protocol.h"
 #include "client/gateway/otlp/receiver.h"
@@ -36,12 +38,14 @@ class ExportCall final : public web::Task, public RosterEntry {
   std::size_t most_body_bytes() const;
   void read();
   void take(const web::Piece& piece);
+  void hold(const web::Piece& piece);
+  void refuse_as_large();
   void on_decoded(const base::Result<void>& decoded);
   void reject_services(const std::map<std::string_view, std::string>& reasons);
   void publish();
   void on_delivery(const Delivery& delivery);
   void succeed();
-  void note_error(std::string_view text);
+  void note_error(std::string_view text, bool is_problem);
   void end();
 
   Receiver& receiver_;
@@ -49,10 +53,11 @@ class ExportCall final : public web::Task, public RosterEntry {
   OtlpFigures& figures_;
   Form form_;
   std::shared_ptr<Cargo> cargo_;  ///< null after the answer
+  std::size_t body_bytes_ = 0;    ///< that have arrived
   std::size_t room_ = 0;          ///< for the body; the cargo's share covers it
-  std::vector<const RecordPlan*> unstored_;
+  std::deque<const RecordPlan*> unstored_;
   Rejections rejections_;
-  bool has_retried_ = false;
+  bool is_export_ = false, has_retried_ = false;
   Refusal when_late_ = refusals::kSlowBody;
   Deadline deadline_;
   Lifetime life_;

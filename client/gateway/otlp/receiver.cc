@@ -40,11 +40,18 @@ void Receiver::resume_calls() {
   while (!waiting.empty()) static_cast<ExportCall&>(waiting.front()).store();
 }
 
+void Receiver::report_refusal(const std::string& last_error) {
+  refusing_.raise({"otlp_refused", "the gateway has refused lines or spans within the last 5 minutes: " + last_error,
+                   "Remove that cause, because exporters drop what is refused. `sluice gateway status` has the counts",
+                   false});
+  refusing_ends_.set(kProblemLasts);
+}
+
 const Producer& Receiver::producer() {
   if (!producer_)
     producer_ = context_.clients.logs.producer({.compression = Compression::zstd,
                                                 .when_full = WhenFull::fail,
-                                                .buffer_bytes = context_.options.bounds.otlp_bytes,
+                                                .buffer_bytes = limits_.all_decoded_bytes(),
                                                 .delivery_timeout = kPatience,
                                                 .create_topics = false});
   return *producer_;

@@ -32,13 +32,17 @@ class Receiver {
 
   void decode_next();
   void resume_calls();
+  /// The problem lasts for a while, because the next success may be another sender's, and brings nothing back.
+  void report_refusal(const std::string& last_error);
   /// A producer takes a place at the broker, so the first record makes it.
   const Producer& producer();
 
   const Context& context_;
   BrokerLogins senders_;
   const ProblemSlot& broker_away_;
-  const Budget memory_{context_.options.bounds.otlp_bytes};
+  const Limits limits_{context_.options.bounds.otlp_request_bytes};
+  /// Bodies have their own budget, so they never keep a decoded request from being stored.
+  const Budget bodies_{limits_.all_bodies_bytes()}, decoded_{limits_.all_decoded_bytes()};
   Roster<RosterEntry> awaiting_thread_, awaiting_topics_;  ///< of ExportCall
   bool is_decoding_ = false;
   TopicKeeper topics_{context_, [this] { resume_calls(); }};
@@ -46,7 +50,8 @@ class Receiver {
   RecordWriter writer_;
   std::optional<Producer> producer_;
   ProblemSlot cannot_publish_{context_.problems};
-  Deadline cannot_publish_ends_{context_.clock, [this] { cannot_publish_.clear(); }};
+  ProblemSlot refusing_{context_.problems};
+  Deadline refusing_ends_{context_.clock, [this] { refusing_.clear(); }};
   std::map<std::string, OtlpFigures> figures_;
   Lifetime life_;
   SideThread thread_;

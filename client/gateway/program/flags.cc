@@ -11,6 +11,7 @@
 #include "protocol/base/log_level.h"
 #include "protocol/base/saved_text.h"
 #include "protocol/base/version.h"
+#include "protocol/platform/setting_units.h"
 #include "protocol/transport/net/tls.h"
 #include "protocol/transport/web/fields.h"
 
@@ -46,6 +47,13 @@ Take into_otlp_addresses(std::vector<broker::HostPort>& list) {
                   quote(value) + " is no host. Write one such as 127.0.0.1, or 127.0.0.1:4318 for one port");
     if (value.find(':') != std::string::npos && !value.ends_with(']')) return add(value);
     return add(value + ":4318").and_then([&] { return add(value + ":4317"); });
+  };
+}
+Take into_request_size(std::size_t& size_bytes) {
+  return [&size_bytes](const std::string& value) -> base::Result<void> {
+    size_bytes = parse_size_bytes(value).value_or(0);
+    if (size_bytes >= 1U << 20 && size_bytes <= 200U << 20) return {};
+    return fail(Errc::config, quote(value) + " is no size from 1MiB to 200MiB");
   };
 }
 /// The first use replaces the default.
@@ -129,6 +137,9 @@ std::vector<FlagRow> rows_of(Flags& flags, std::string& broker) {
       {"--otlp", "HOST[:PORT]",
        "takes OpenTelemetry's logs, spans and metrics at the ports 4318 and 4317, or at PORT; may be repeated [none]",
        into_otlp_addresses(flags.otlp)},
+      {"--otlp-max-request", "SIZE",
+       "the largest export request, unpacked; all together take up to 10 times that of memory [64MiB]",
+       into_request_size(options.bounds.otlp_request_bytes)},
       {"--registry", "HOST:PORT", "serves a registry of images, for docker, podman and helm; may be repeated [none]",
        into_addresses(flags.registry)},
       {"--movable-tags", "PATTERNS", "the only tags that a push may move; '' for none [latest,sha256-*,*cache]",

@@ -52,9 +52,9 @@ struct CheckedSplit {
 };
 
 inline base::Result<CheckedSplit> checked_split(Form form, std::string body) {
-  const auto request = decode(form, std::move(body));
+  const auto request = decode(form, std::move(body), {});
   if (!request) return fail(request.error());
-  const auto made = split(form.signal, *request);
+  const auto made = split(form.signal, *request, {});
   if (!made) return fail(made.error());
   const bool is_read = form.signal != Signal::metrics;
   CheckedSplit result{.rejections = made->rejections};
@@ -71,7 +71,7 @@ inline base::Result<CheckedSplit> checked_split(Form form, std::string body) {
     items += plan.items;
     bytes += head.size() + value.size();
   }
-  CHECK(bytes <= made->bytes && made->bytes <= kMostBytesAsRecords);
+  CHECK(bytes <= made->record_bytes && made->plan_bytes <= Limits().plan_bytes());
   CHECK(!is_read || count_items(*parsed_request(form.signal, *request)) == items);
   return result;
 }

@@ -141,6 +141,27 @@ TEST(Exports, JsonHasIdsInHexAndUnknownFields) {
             Texts{request(line("a", field_of(9, trace('j')) + field_of(10, "")), "")});
 }
 
+TEST(Exports, LargeJsonIsCutBetweenItsItems) {
+  const std::string text = R"(]},\"[{\\)" + std::string(1'000, 'x'), plain = R"(]},"[{\)" + std::string(1'000, 'x');
+  const std::string huge(5U << 20, 'x'), one = R"( {"body":{"stringValue":")" + text + "\"}}\n";
+  const std::string json =
+      R"({"new":")" + huge + R"(","resource_logs" : [{"scopeLogs":[{"logRecords":[)" + times(5'000, one + ",") +
+      R"({"body":{"stringValue":")" + huge + "\"}}," + one +
+      R"(]}],"resource":{"attributes":[{"key":"service.name","value":{"stringValue":"shop"}}]}}]} )";
+  const CheckedSplit made = checked_split({Signal::logs, Encoding::json}, json).value();
+  EXPECT_TRUE(made.values == lines(request(times(5'001, line(plain)))).values);
+  EXPECT_EQ(made.rejections.items, 1U);
+  for (std::size_t lost = 2; lost < 8; ++lost)
+    EXPECT_EQ(error_of({Signal::logs, Encoding::json}, json.substr(0, json.size() - lost)), Errc::malformed) << lost;
+}
+
+TEST(Exports, AHugeTextCostsOnlyItsOwnItems) {
+  const std::string huge(2U << 20, '\x81');
+  const CheckedSplit made = lines(request(line(huge) + line("a")) + request(line("b"), attribute("k", huge)));
+  EXPECT_EQ(made.rejections.items, 2U);
+  EXPECT_TRUE(made.values == Texts{request(line("a"))});
+}
+
 TEST(Exports, TheDepthHasALimit) {
   std::string value;
   for (int depth = 5; depth < 120; depth += 2, value = field_of(5, field_of(1, value)))
