@@ -1,6 +1,7 @@
 #include "client/core/platform/balancer.h"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 namespace sluice {
@@ -11,6 +12,21 @@ constexpr Nanos kFirstEjection = std::chrono::seconds(10), kLongestEjection = st
 constexpr double kNewShare = 0.2;     ///< of a call's duration in the moving average
 constexpr double kMostSlowness = 20;  ///< so that the slowest instance keeps getting some calls
 constexpr std::size_t kMostCandidateLists = 64;
+
+/// Each member draws a score from its own key and the point, so the other members' keys stay when one comes or goes.
+Balancer::MemberPtr owner_of_point(std::uint64_t point, const std::vector<Balancer::MemberPtr>& from, SteadyTime now) {
+  Balancer::MemberPtr owner;
+  std::pair<bool, double> best;
+  for (const Balancer::MemberPtr& one : from) {
+    SeededRandom mixed(point ^ point_of(one->instance.key));
+    const double luck = static_cast<double>((mixed.next() >> 11) | 1) * 0x1p-53;
+    const std::pair score(one->ejected_until <= now, one->instance.weight / -std::log(luck));
+    if (owner && score <= best) continue;
+    owner = one;
+    best = score;
+  }
+  return owner;
+}
 
 }  // namespace
 
@@ -124,6 +140,11 @@ Balancer::MemberPtr Balancer::choose(const PickOptions& options, SteadyTime now)
     empty.set(*part);
   if (part != choose_part(split_, point)) ++fallbacks_;
   const std::vector<MemberPtr>& from = part ? candidates.by_part[*part] : candidates.all;
+  if (options.affinity && !options.key.empty()) {
+    MemberPtr owner = owner_of_point(point, from, now);
+    ++owner->under_way;
+    return owner;
+  }
   const std::size_t first = draw(from, std::nullopt, now);
   const MemberPtr &a = from[first], &b = from[draw(from, first, now)];
   const double fastest = std::min(a->latency_ns, b->latency_ns);

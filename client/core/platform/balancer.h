@@ -6,6 +6,7 @@
 // 2. The service's split chooses a part of them (protocol/platform/route_choice.h).
 // 3. Two candidates are drawn at random. The cost of each is `latency x (calls under way + 1) / weight`, and its chance
 //    is the other's share of both costs. So a slow instance gets few calls, and these show when it has recovered.
+//    With affinity, rendezvous hashing of the key chooses instead.
 // 4. Five failures in a row eject an instance for 10 seconds. The time doubles with each ejection, up to 5 minutes. At
 //    most a third of the instances of one rank is ejected. A part whose instances are all ejected counts as empty.
 //

@@ -214,6 +214,9 @@ struct PickOptions {
   /// The choice follows the service's policy, and the caller obeys Choice::server_name. With TLS, `mesh` stands for the
   /// instance's first endpoint and for `http`, and no other endpoint is chosen.
   bool mesh = false;
+  /// Calls with one `key` also get the same instance, in every process. A key moves only if its instance fails or goes,
+  /// or if a new instance takes its share of the keys.
+  bool affinity = false;
 };
 
 /// The instance for one call. The call counts as under way until done(), or until the last copy is destroyed.
