@@ -87,6 +87,7 @@ enum class StoredKind : std::uint8_t {
   queues,
   issuers,
   spools,
+  wide_issuers,
   runs
 };
 

@@ -14,21 +14,24 @@ std::string_view take_piece(std::string_view& text, char end) {
 
 }  // namespace
 
-void ClaimSet::add(std::string_view path, const std::vector<std::string>& values) {
-  if (values.empty() || path.find('\0') != std::string_view::npos) return;
+void ClaimSet::add(std::string_view path, const std::vector<std::string>& values,
+                   const std::vector<std::string>& names) {
+  if ((values.empty() && names.empty()) || path.find('\0') != std::string_view::npos) return;
   items_.append("p").append(path).push_back('\0');
   for (const std::string& value : values)
     if (value.find('\0') == std::string::npos) items_.append("v").append(value).push_back('\0');
+  for (const std::string& name : names)
+    if (name.find('\0') == std::string::npos) items_.append("n").append(name).push_back('\0');
 }
 
-std::vector<std::string_view> ClaimSet::values(std::string_view path) const {
+std::vector<std::string_view> ClaimSet::items_at(std::string_view path, bool with_names) const {
   std::vector<std::string_view> found;
   bool is_wanted = false;
   for (std::string_view rest = items_; !rest.empty();) {
     const std::string_view item = take_piece(rest, '\0');
     if (item.front() == 'p')
       is_wanted = item.substr(1) == path;
-    else if (is_wanted)
+    else if (is_wanted && (with_names || item.front() == 'v'))
       found.push_back(item.substr(1));
   }
   return found;
@@ -49,7 +52,7 @@ std::vector<std::string_view> ClaimSet::scopes() const {
 }
 
 bool ClaimSet::has(std::string_view path, std::string_view value) const {
-  return std::ranges::count(path == "scope" || path == "scp" ? scopes() : values(path), value) > 0;
+  return std::ranges::count(path == "scope" || path == "scp" ? scopes() : items_at(path, true), value) > 0;
 }
 
 }  // namespace sluice::sasl

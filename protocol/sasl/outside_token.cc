@@ -18,16 +18,29 @@ void add_value(const Json& value, std::vector<std::string>& into) {
   if (value.is_boolean() || value.is_number_integer()) into.push_back(value.dump());
 }
 
+/// A member such as `"admin": false` must not give a role, so only objects, lists with items, and `true` count.
+void add_names(const Json& value, std::vector<std::string>& into) {
+  if (!value.is_object()) return;
+  for (auto member = value.begin(); member != value.end(); ++member)
+    if (member->is_object() || (member->is_array() && !member->empty()) ||
+        (member->is_boolean() && member->get<bool>()))
+      into.push_back(member.key());
+}
+
 void add_claims(const Json& object, const std::string& start, std::size_t depth, ClaimSet& into) {
   for (auto member = object.begin(); member != object.end(); ++member) {
     const std::string path = start + member.key();
     if (path.size() > kMostPathBytes) continue;
     if (member->is_object() && depth < kMostClaimDepth) add_claims(*member, path + ".", depth + 1, into);
-    std::vector<std::string> values;
+    std::vector<std::string> values, names;
     add_value(*member, values);
+    add_names(*member, names);
     if (member->is_array())
-      for (const Json& one : *member) add_value(one, values);
-    into.add(path, values);
+      for (const Json& one : *member) {
+        add_value(one, values);
+        add_names(one, names);
+      }
+    into.add(path, values, names);
   }
 }
 
@@ -58,8 +71,7 @@ Result<OutsideToken> read_outside_token(std::string_view token) {
 std::string key_id_of_token(std::string_view token) { return std::string(text_member(header_of(token), "kid")); }
 
 bool is_signed_by(const OutsideKey& key, std::string_view token) {
-  if (text_member(header_of(token), "alg") != key.algorithm) return false;
-  return key.is_rsa() ? verify_rsa_jws(key.first, key.second, token) : verify_jws({key.first, key.second}, token);
+  return key.takes(text_member(header_of(token), "alg")) && verify_jws(key.jwk, key.signature_bytes, token);
 }
 
 }  // namespace sluice::sasl

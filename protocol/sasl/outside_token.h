@@ -26,7 +26,7 @@ struct OutsideToken {
 base::Result<OutsideToken> read_outside_token(std::string_view token);
 /// The `kid` of any token; empty: it has none.
 std::string key_id_of_token(std::string_view token);
-/// Whether the token has the key's algorithm and signature.
+/// Whether the token has an algorithm of the key, and its signature.
 bool is_signed_by(const OutsideKey& key, std::string_view token);
 
 }  // namespace sluice::sasl

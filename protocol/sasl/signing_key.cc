@@ -40,6 +40,15 @@ bool is_private_key(std::string_view bytes) {
          bytes.find_first_not_of('\0') != std::string_view::npos;
 }
 
+bool has_signed(const Jwk& key, std::size_t signature_bytes, std::string_view jws) {
+  const ErrorsCleared cleared;
+  // cjose halves a signature of any length, so it would accept one with leading zeros.
+  const auto signature = from_base64url(jws.substr(jws.rfind('.') + 1));
+  if (!key || !signature || signature->size() != signature_bytes) return false;
+  const Jws parsed(cjose_jws_import(jws.data(), jws.size(), nullptr), cjose_jws_release);
+  return parsed && cjose_jws_verify(parsed.get(), key.get(), nullptr);
+}
+
 }  // namespace
 
 KeyPair make_key_pair(Random& random) {
@@ -89,28 +98,12 @@ Result<std::string> sign_jws(std::string_view private_key, std::string_view kid,
 }
 
 bool verify_jws(const PublicKey& key, std::string_view jws) {
-  const ErrorsCleared cleared;
-  // cjose halves a signature of any length, so it would accept one with leading zeros.
-  const auto signature = from_base64url(jws.substr(jws.rfind('.') + 1));
-  if (!signature || signature->size() != 2 * kKeyPartBytes) return false;
-  if (key.x.size() != kKeyPartBytes || key.y.size() != kKeyPartBytes) return false;
-  const Jwk jwk = import_key({}, key.x, key.y);
-  const Jws parsed(cjose_jws_import(jws.data(), jws.size(), nullptr), cjose_jws_release);
-  return jwk && parsed && cjose_jws_verify(parsed.get(), jwk.get(), nullptr);
+  return key.x.size() == kKeyPartBytes && key.y.size() == kKeyPartBytes &&
+         has_signed(import_key({}, key.x, key.y), 2 * kKeyPartBytes, jws);
 }
 
-bool verify_rsa_jws(std::string_view modulus, std::string_view exponent, std::string_view jws) {
-  const ErrorsCleared cleared;
-  const auto signature = from_base64url(jws.substr(jws.rfind('.') + 1));
-  if (!signature || signature->size() != modulus.size()) return false;
-  cjose_jwk_rsa_keyspec spec{};
-  spec.n = key_part(modulus);
-  spec.nlen = modulus.size();
-  spec.e = key_part(exponent);
-  spec.elen = exponent.size();
-  const Jwk jwk(cjose_jwk_create_RSA_spec(&spec, nullptr), cjose_jwk_release);
-  const Jws parsed(cjose_jws_import(jws.data(), jws.size(), nullptr), cjose_jws_release);
-  return jwk && parsed && cjose_jws_verify(parsed.get(), jwk.get(), nullptr);
+bool verify_jws(std::string_view jwk, std::size_t signature_bytes, std::string_view jws) {
+  return has_signed({cjose_jwk_import(jwk.data(), jwk.size(), nullptr), cjose_jwk_release}, signature_bytes, jws);
 }
 
 }  // namespace sluice::sasl

@@ -40,7 +40,7 @@ Result<std::string> sign_jws(std::string_view private_key, std::string_view kid,
 /// Whether the key has signed this compact JWS. The caller must have compared the header's `alg` with kTokenAlgorithm,
 /// because cjose uses the algorithm that the header names.
 bool verify_jws(const PublicKey& key, std::string_view jws);
-/// The same for an RSA key. The caller must have checked that the header has RS256 or PS256.
-bool verify_rsa_jws(std::string_view modulus, std::string_view exponent, std::string_view jws);
+/// The same for any public key as JSON. The caller must have checked that the key takes the header's `alg`.
+bool verify_jws(std::string_view jwk, std::size_t signature_bytes, std::string_view jws);
 
 }  // namespace sluice::sasl

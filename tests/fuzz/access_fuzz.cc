@@ -125,8 +125,10 @@ void fuzz_outside_token(std::string_view input) {
       issuer_key("corp"),
       encode_row(Issuer{
           .url = "https://i", .audiences = {"a"}, .has_given_keys = true, .roles = {{"realm.roles", "x", "ops"}}}));
-  view.apply(issuer_keys_key("corp"), encode_row(IssuerKeys{{{"k", "ES256", pair.public_key.x, pair.public_key.y},
-                                                             {"r", "RS256", std::string(256, '\xff'), {1, 0, 1}}}}));
+  view.apply(issuer_keys_key("corp"),
+             R"({"keys":[{"kid":"k","kty":"EC","crv":"P-256","x":")" + to_base64url(pair.public_key.x) + R"(","y":")" +
+                 to_base64url(pair.public_key.y) + R"("},{"kid":"r","kty":"RSA","e":"AQAB","n":")" +
+                 to_base64url(std::string(256, '\xff')) + R"("}]})");
   CHECK(view.keys_of("corp").keys.size() == 2);
   const std::string_view header = take_line(input), claims = take_line(input);
   const std::string forged = to_base64url(header) + "." + to_base64url(claims) + "." + to_base64url(input);
@@ -144,8 +146,8 @@ void fuzz_issuer_documents(std::string_view input) {
   if (!keys) return;
   CHECK(read_key_set(write_key_set(*keys)).value() == *keys);
   for (const OutsideKey& key : *keys)
-    is_signed_by(key,
-                 to_base64url(R"({"alg":")" + key.algorithm + "\"}") + ".e30." + to_base64url(key.first + key.second));
+    is_signed_by(key, to_base64url(R"({"alg":")" + key.algorithm + "\"}") + ".e30." +
+                          to_base64url(std::string(key.signature_bytes, '\1')));
 }
 
 /// The input is PEM, or one certificate as DER.

@@ -36,16 +36,18 @@ inline constexpr std::string_view kNeedsQueues = "queues";
 inline constexpr std::string_view kNeedsIssuers = "issuers";
 /// The spools of queues may have the kinds of runs that came with level 3.
 inline constexpr std::string_view kNeedsSpools = "spools";
+/// `_auth` may have the issuers and key sets that came with level 3.
+inline constexpr std::string_view kNeedsWideIssuers = "wide-issuers";
 /// The journal may have entries of direct writes that a start needs. A clean stop removes it. This is the last StoredKind.
 inline constexpr std::string_view kNeedsRuns = "runs";
 /// A member of a cluster may get any kind of data from the others.
 inline constexpr std::string_view kNeedsCluster = "cluster";
 /// `sluiced recover` is making a single node of a member, or has made one. It keeps the cluster's groups and data.
 inline constexpr std::string_view kNeedsRecovering = "recovering", kNeedsRecovered = "recovered";
-inline constexpr std::array kNeeds = {kNeedsGroups,   kNeedsPlatform,   kNeedsDiscovery, kNeedsAuth,
-                                      kNeedsDefaults, kNeedsCatalog,    kNeedsLocks,     kNeedsTransactions,
-                                      kNeedsQueues,   kNeedsIssuers,    kNeedsSpools,    kNeedsRuns,
-                                      kNeedsCluster,  kNeedsRecovering, kNeedsRecovered};
+inline constexpr std::array kNeeds = {kNeedsGroups,   kNeedsPlatform, kNeedsDiscovery,  kNeedsAuth,
+                                      kNeedsDefaults, kNeedsCatalog,  kNeedsLocks,      kNeedsTransactions,
+                                      kNeedsQueues,   kNeedsIssuers,  kNeedsSpools,     kNeedsWideIssuers,
+                                      kNeedsRuns,     kNeedsCluster,  kNeedsRecovering, kNeedsRecovered};
 
 /// node.json: {"format": 1, "cluster_id": "...", "node_id": 1, "shards": 2}
 /// Format 2 also has "needs": ["groups"]. Programs that don't know one of these refuse the directory. It keeps

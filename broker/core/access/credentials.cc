@@ -26,24 +26,30 @@ std::string shown_claim(std::string_view text) { return fmt::format("{:?}", text
 
 tl::expected<const NamedIssuer*, CredentialRefusal> issuer_of_token(const AuthView& view,
                                                                     const sasl::ClaimSet& claims) {
-  const std::string_view url = claims.text("iss").value_or("");
-  const std::vector<std::string_view> audiences = claims.values("aud");
   const NamedIssuer *chosen = nullptr, *with_url = nullptr;
-  for (const NamedIssuer& one : view.issuers()) {
-    if (!one.second.issues_tokens() || one.second.url != url) continue;
-    with_url = &one;
-    if (std::ranges::find_first_of(audiences, one.second.audiences) == audiences.end()) continue;
-    if (chosen != nullptr)
-      return refused_by({}, fmt::format("the token has audiences of both '{}' and '{}'", chosen->first, one.first));
-    chosen = &one;
+  for (const bool of_tenants : {false, true}) {  // a tenant's own issuer comes first
+    for (const NamedIssuer& one : view.issuers()) {
+      if (one.second.has_tenants() != of_tenants || !one.second.is_named_in(claims)) continue;
+      with_url = &one;
+      if (!one.second.has_audience_in(claims)) continue;
+      if (chosen != nullptr)
+        return refused_by({}, fmt::format("the token has audiences of both '{}' and '{}'", chosen->first, one.first));
+      chosen = &one;
+    }
+    if (chosen != nullptr) return chosen;
   }
-  if (chosen != nullptr) return chosen;
   if (with_url == nullptr)
-    return refused_by({}, "no issuer has the URL of the token's claim iss, " + shown_claim(url),
+    return refused_by({},
+                      "no issuer has the URL of the token's claim iss, " + shown_claim(claims.text("iss").value_or("")),
                       RefusalKind::no_issuer);
-  return refused_by(with_url->first, fmt::format("the token is for the audience {}, and not for {}",
-                                                 shown_claim(audiences.empty() ? "" : audiences.front()),
-                                                 shown_claim(*with_url->second.audiences.begin())));
+  const auto& [name, issuer] = *with_url;
+  const std::vector<std::string_view> audiences = claims.values(issuer.audience_claim);
+  if (audiences.empty())
+    return refused_by(name,
+                      fmt::format("the token has no audience in the claim {}; --audience-claim names another claim",
+                                  issuer.audience_claim));
+  return refused_by(name, fmt::format("the token is for the audience {}, and not for {}",
+                                      shown_claim(audiences.front()), shown_claim(*issuer.audiences.begin())));
 }
 
 /// Returns nullptr if the token passes.
@@ -53,8 +59,8 @@ const char* fault_of_claims(const sasl::OutsideToken& token, WallTime now) {
   if (now.count() >= *token.expires_ms + sasl::kTokenToleranceMs) return "the token has expired; get a new one";
   if (now.count() < token.valid_from_ms - sasl::kTokenToleranceMs)
     return "the token is not valid yet; compare the clocks of the issuer and of this machine";
-  if (token.algorithm != "RS256" && token.algorithm != "PS256" && token.algorithm != "ES256")
-    return "the token's algorithm is not RS256, PS256 or ES256";
+  if (!sasl::is_outside_algorithm(token.algorithm))
+    return "the token's algorithm is not RS, PS or ES with 256, 384 or 512";
   return nullptr;
 }
 
@@ -79,7 +85,7 @@ tl::expected<SelectedToken, CredentialRefusal> select_key(const AuthView& view, 
   for (const sasl::OutsideKey& key : known.keys) {
     // An issuer with one key need not name it.
     if (key.id != token->key_id && !(token->key_id.empty() && known.keys.size() == 1)) continue;
-    if (key.algorithm == token->algorithm) return SelectedToken{std::move(*token), *chosen, &key};
+    if (key.takes(token->algorithm)) return SelectedToken{std::move(*token), *chosen, &key};
     has_id = true;
   }
   if (has_id) return refused_by(name, "the token's algorithm is not that of its key");
@@ -99,6 +105,9 @@ CheckedIdentity identity_of(const AuthView& view, const NamedIssuer& named, sasl
   OutsideIdentity identity{.issuer = name,
                            .subject = std::string(claims.text(issuer.name_claim).value_or("")),
                            .expires_ms = std::min(expires_ms, (now + kLongestLogin).count())};
+  // Each tenant chooses its own names.
+  if (issuer.has_tenants() && !identity.subject.empty())
+    identity.subject = fmt::format("{}/{}", claims.text("tid").value_or(""), identity.subject);
   if (const auto legal = check_subject_name(identity.subject); !legal)
     return refused_by(name,
                       fmt::format("the claim {} must have one value: {}", issuer.name_claim, legal.error().message));

@@ -12,8 +12,15 @@ namespace sluice::broker {
 namespace {
 
 constexpr std::size_t kMostIssuerTextBytes = 255, kMostMatches = 64, kMostAudiences = 16;
-/// A row of keys keeps this room for its source and a failure.
-constexpr std::size_t kBytesBesideKeys = 1'500;
+/// A set has this many keys of any size, or any number within the bytes that level 2 permits.
+constexpr std::size_t kMostLargeKeys = 32, kMostSmallKeySetBytes = 10'500;
+
+bool is_small_key_set(const IssuerKeys& keys) { return sasl::write_key_set(keys.keys).size() <= kMostSmallKeySetBytes; }
+
+/// An older gateway would compare the audiences with `aud`. Under another name it finds none, and refuses the issuer.
+const char* member_of_audiences(const Issuer& issuer) {
+  return issuer.audience_claim == "aud" ? "audiences" : "claim_audiences";
+}
 
 auto bad_issuer(std::string why) { return fail(Errc::invalid_argument, std::move(why)); }
 
@@ -23,11 +30,19 @@ bool is_issuer_text(std::string_view text) {
 
 base::Result<void> check_token_issuer(const Issuer& issuer) {
   if (!is_issuer_text(issuer.url)) return bad_issuer("the URL has up to 255 bytes, without control characters");
-  if (issuer.fetches_keys() &&
+  if (issuer.fetches_keys() && issuer.keys_url.empty() &&
       (!sasl::is_safe_to_fetch(issuer.url) || issuer.url.find_first_of("?#") != std::string::npos))
     return bad_issuer(
         "the URL must begin with https://, and must have no login and no query. Only an issuer on loopback may have "
-        "http://. With --keys it can be any text");
+        "http://. With --keys-url or --keys it can be any text");
+  if (!issuer.keys_url.empty() &&
+      (!sasl::is_safe_to_fetch(issuer.keys_url) || issuer.keys_url.find('#') != std::string::npos))
+    return bad_issuer(
+        "--keys-url must begin with https://, and must have no login and no '#'. Only a server on loopback may have "
+        "http://, because whoever changes the keys on their way can log in as anybody");
+  if (issuer.has_given_keys && !issuer.keys_url.empty()) return bad_issuer("give either --keys or --keys-url");
+  if (!is_issuer_text(issuer.audience_claim))
+    return bad_issuer("--audience-claim takes the name of a claim, of 1 to 255 bytes");
   if (issuer.has_given_keys && !issuer.authorities.empty())
     return bad_issuer("--ca-file is for the fetching of keys, which --keys replaces");
   if (issuer.audiences.empty() || issuer.audiences.size() > kMostAudiences ||
@@ -45,6 +60,8 @@ base::Result<void> check_certificate_issuer(const Issuer& issuer) {
   if (issuer.authorities.empty()) return bad_issuer("an issuer needs a URL for tokens, or --ca for certificates");
   if (!issuer.audiences.empty() || issuer.has_given_keys)
     return bad_issuer("--audience and --keys are only for an issuer of tokens");
+  if (issuer.audience_claim != "aud" || !issuer.keys_url.empty())
+    return bad_issuer("--audience-claim and --keys-url are only for an issuer of tokens");
   if (issuer.name_claim != "cn" && issuer.name_claim != "dn" && issuer.name_claim != "uri")
     return bad_issuer("an issuer of certificates needs --name cn, --name dn or --name uri");
   constexpr std::array<std::string_view, 6> kClaims = {"cn", "dn", "o", "ou", "uri", "dns"};
@@ -99,10 +116,29 @@ base::Result<void> check_issuer(const Issuer& issuer) {
 }
 
 base::Result<void> check_issuer_keys(const IssuerKeys& keys) {
-  if (sasl::write_key_set(keys.keys).size() <= kMostIssuerBytes - kBytesBesideKeys &&
-      encode_row(keys).size() <= kMostIssuerBytes)
+  if ((keys.keys.size() <= kMostLargeKeys || is_small_key_set(keys)) && encode_row(keys).size() <= kMostIssuerKeysBytes)
     return {};
-  return bad_issuer(fmt::format("its {} keys are too many: there is room for about 24 of RSA-2048", keys.keys.size()));
+  return bad_issuer(fmt::format("its {} keys are too many: there is room for {}", keys.keys.size(), kMostLargeKeys));
+}
+
+bool is_wide_issuer_row(std::string_view key, std::string_view value) {
+  if (key.starts_with(auth_key::kIssuerKeys))
+    return value.size() > kMostIssuerBytes || !is_small_key_set(decode_issuer_keys(value).value_or(IssuerKeys()));
+  if (!key.starts_with(auth_key::kIssuers)) return false;
+  const Issuer issuer = decode_issuer(value).value_or(Issuer());
+  return issuer.audience_claim != "aud" || !issuer.keys_url.empty() || issuer.has_tenants();
+}
+
+bool Issuer::is_named_in(const sasl::ClaimSet& claims) const {
+  const auto named = claims.text("iss");
+  if (!has_tenants()) return issues_tokens() && named == url;
+  const std::string_view tenant = claims.text("tid").value_or("");
+  return !tenant.empty() && tenant.find('/') == std::string_view::npos && named == sasl::with_tenant(url, tenant);
+}
+
+bool Issuer::has_audience_in(const sasl::ClaimSet& claims) const {
+  const std::vector<std::string_view> named = claims.values(audience_claim);
+  return std::ranges::find_first_of(named, audiences) != named.end();
 }
 
 std::string match_text(const ClaimMatch& match) {
@@ -116,21 +152,26 @@ std::string match_text(const ClaimMatch& match) {
 std::string encode_row(const Issuer& issuer) {
   AuthJson authorities = AuthJson::array();
   for (const std::string& der : issuer.authorities) authorities.push_back(to_base64(der));
-  return dump_auth({{"url", issuer.url},
-                    {"audiences", issuer.audiences},
-                    {"given_keys", issuer.has_given_keys},
-                    {"authorities", std::move(authorities)},
-                    {"name", issuer.name_claim},
-                    {"require", matches_json(issuer.requirements)},
-                    {"roles", matches_json(issuer.roles)},
-                    {"logins", issuer.logins},
-                    {"epoch", issuer.epoch}});
+  AuthJson row = {{"url", issuer.url},
+                  {member_of_audiences(issuer), issuer.audiences},
+                  {"given_keys", issuer.has_given_keys},
+                  {"authorities", std::move(authorities)},
+                  {"name", issuer.name_claim},
+                  {"require", matches_json(issuer.requirements)},
+                  {"roles", matches_json(issuer.roles)},
+                  {"logins", issuer.logins},
+                  {"epoch", issuer.epoch}};
+  if (issuer.audience_claim != "aud") row["audience_claim"] = issuer.audience_claim;
+  if (!issuer.keys_url.empty()) row["keys_url"] = issuer.keys_url;
+  return dump_auth(row);
 }
 
 base::Result<Issuer> decode_issuer(std::string_view value) {
   AuthFields fields(value, kMostIssuerBytes);
-  Issuer issuer{.url = fields.text(fields.row, "url")};
-  for (std::string& audience : texts_of(fields, "audiences")) issuer.audiences.insert(std::move(audience));
+  Issuer issuer{.url = fields.text(fields.row, "url"), .keys_url = fields.text(fields.row, "keys_url")};
+  if (fields.row.contains("audience_claim")) issuer.audience_claim = fields.text(fields.row, "audience_claim");
+  for (std::string& audience : texts_of(fields, member_of_audiences(issuer)))
+    issuer.audiences.insert(std::move(audience));
   fields.flag("given_keys", issuer.has_given_keys);
   for (const std::string& text : texts_of(fields, "authorities"))
     fields.require(!issuer.authorities.emplace_back(from_base64(text).value_or("")).empty(), "authorities");
@@ -152,7 +193,7 @@ std::string encode_row(const IssuerKeys& keys) {
 }
 
 base::Result<IssuerKeys> decode_issuer_keys(std::string_view value) {
-  AuthFields fields(value, kMostIssuerBytes);
+  AuthFields fields(value, kMostIssuerKeysBytes);
   IssuerKeys keys{.source = fields.text(fields.row, "source"),
                   .failure = fields.text(fields.row, "failure"),
                   .failing_since_ms = fields.number(fields.row, "failing_since").value_or(0)};

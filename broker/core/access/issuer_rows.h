@@ -1,4 +1,4 @@
-// The rows of `_auth` for outside issuers of tokens and certificates. They need level 2. The values are JSON. Pure.
+// The rows of `_auth` for outside issuers of tokens and certificates. They need level 2, and wide ones level 3. The values are JSON. Pure.
 //
 //   issuer/ISSUER         Issuer
 //   issuer-keys/ISSUER    IssuerKeys; the controller writes them, unless an administrator gives them
@@ -13,13 +13,14 @@
 #include <vector>
 
 #include "protocol/base/error.h"
+#include "protocol/sasl/claim_set.h"
 #include "protocol/sasl/key_set.h"
 
 namespace sluice::broker {
 
 inline constexpr std::size_t kMostIssuers = 64, kMostSubjectLinks = 10'000, kMostSubjectBytes = 255;
-/// The largest value of these rows. Key and attributes have the rest of the table's 16 KiB.
-inline constexpr std::size_t kMostIssuerBytes = 12'000;
+/// The largest values of these rows.
+inline constexpr std::size_t kMostIssuerBytes = 12'000, kMostIssuerKeysBytes = 64'000;
 
 /// A value of a claim. The claim is a path, as in sasl::ClaimSet.
 struct ClaimMatch {
@@ -39,8 +40,14 @@ struct Issuer {
   bool logins = false;  ///< its subjects log in to the broker, and not only to gateways
   /// The node sets it, and raises it with each change that takes something away. Logins of another epoch end.
   std::int64_t epoch = 0;
+  std::string audience_claim = "aud";
+  std::string keys_url = {};  ///< empty: the issuer's discovery document names it
 
   bool issues_tokens() const { return !url.empty(); }
+  bool has_tenants() const { return url.find(sasl::kAnyTenant) != std::string::npos; }
+  /// Whether a token names this issuer, and whether it names one of its audiences.
+  bool is_named_in(const sasl::ClaimSet& claims) const;
+  bool has_audience_in(const sasl::ClaimSet& claims) const;
   bool fetches_keys() const { return issues_tokens() && !has_given_keys; }
   /// Only keys with this source count.
   std::string_view key_source() const { return fetches_keys() ? std::string_view(url) : std::string_view(); }
@@ -77,6 +84,8 @@ base::Result<void> check_issuer_name(std::string_view name);
 base::Result<void> check_subject_name(std::string_view subject);
 base::Result<void> check_issuer(const Issuer& issuer);
 base::Result<void> check_issuer_keys(const IssuerKeys& keys);
+/// Whether this row of `_auth` has something that programs of level 2 would ignore or could not read.
+bool is_wide_issuer_row(std::string_view key, std::string_view value);
 
 /// `CLAIM=VALUE` or `CLAIM:VALUE=ROLE`, as `sluice auth issuer` takes them.
 std::string match_text(const ClaimMatch& match);

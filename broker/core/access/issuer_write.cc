@@ -12,9 +12,9 @@ namespace {
 /// Whether each login of `old` would pass `next`, too, and would keep its roles.
 bool keeps_logins(const Issuer& old, const Issuer& next) {
   const auto stays = [&](const std::string& der) { return std::ranges::count(next.authorities, der) > 0; };
-  return old.url == next.url && old.name_claim == next.name_claim && old.logins == next.logins &&
-         std::ranges::includes(next.audiences, old.audiences) && std::ranges::includes(next.roles, old.roles) &&
-         std::ranges::includes(old.requirements, next.requirements) &&
+  return old.url == next.url && old.audience_claim == next.audience_claim && old.name_claim == next.name_claim &&
+         old.logins == next.logins && std::ranges::includes(next.audiences, old.audiences) &&
+         std::ranges::includes(next.roles, old.roles) && std::ranges::includes(old.requirements, next.requirements) &&
          (old.issues_tokens() || std::ranges::all_of(old.authorities, stays));
 }
 

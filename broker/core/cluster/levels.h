@@ -49,6 +49,8 @@ inline constexpr std::uint32_t kLevelOfSpooledKeys = 3;
 inline constexpr std::uint32_t kLevelOfGrowthFences = 3;
 /// From this level on, a write of routes also changes a row of the broker, which older nodes would take for a session.
 inline constexpr std::uint32_t kLevelOfRouteTurns = 3;
+/// From this level on, `_auth` may have the rows that is_wide_issuer_row() names.
+inline constexpr std::uint32_t kLevelOfWideIssuers = 3;
 
 /// Whether a program of level `own` can be a member. A cluster's level of 0 is not known yet. Errors: unsupported.
 Result<void> check_level(std::uint32_t cluster, std::uint32_t own);

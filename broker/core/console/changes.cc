@@ -128,6 +128,8 @@ std::string issuer_text(const Issuer& issuer) {
   std::vector<std::string> facts = {issuer.issues_tokens() ? issuer.url : "certificates",
                                     issuer.logins ? "logins" : "only gateways", "name " + issuer.name_claim};
   for (const std::string& audience : issuer.audiences) facts.push_back("audience " + audience);
+  if (issuer.audience_claim != "aud") facts.push_back("audience claim " + issuer.audience_claim);
+  if (!issuer.keys_url.empty()) facts.push_back("keys from " + issuer.keys_url);
   if (issuer.has_given_keys) facts.emplace_back("given keys");
   for (const std::string& der : issuer.authorities) facts.push_back(fmt::format("CA {:08x}", crc32c(as_bytes(der))));
   for (const ClaimMatch& match : issuer.requirements) facts.push_back("require " + match_text(match));

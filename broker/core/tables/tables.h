@@ -61,8 +61,8 @@ constexpr TableLimits table_limits(std::string_view name) {
             .max_bytes = 128U << 20,
             .max_row_bytes = 2 * kMostInstanceBytes,
             .max_removals = kMostRemovals};
-  // Every thread has a view of this one.
-  if (name == kAuthTable) return {.max_bytes = 16U << 20, .max_row_bytes = 16U << 10, .max_removals = kMostRemovals};
+  // Every thread has a view of this one. Programs of level 2 apply no row above 16 KiB. Only wide key sets are so large.
+  if (name == kAuthTable) return {.max_bytes = 16U << 20, .max_row_bytes = 68U << 10, .max_removals = kMostRemovals};
   if (name != kConfigTable) return {};
   return {.max_rows = 100'000, .max_bytes = 64U << 20, .max_row_bytes = 520U << 10, .max_removals = kMostRemovals};
 }

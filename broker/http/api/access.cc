@@ -31,6 +31,8 @@ JsonText issuers_json(const AuthView& view) {
                              {"kind", std::string_view(issuer.issues_tokens() ? "tokens" : "certificates")},
                              {"url", issuer.url},
                              {"audiences", JsonText::list(issuer.audiences)},
+                             {"audience_claim", issuer.audience_claim},
+                             {"keys_url", issuer.keys_url},
                              {"name_claim", issuer.name_claim},
                              {"require", JsonText::list(issuer.requirements, text)},
                              {"roles", JsonText::list(issuer.roles, text)},

@@ -50,6 +50,8 @@ void AccessService::take(const std::vector<RowPtr>& rows) {
   };
   if (std::ranges::any_of(rows, is_of_issuer)) {
     mark_member(context_, kIssuerFormats);
+    if (std::ranges::any_of(rows, [](const RowPtr& row) { return is_wide_issuer_row(row->key, row->value); }))
+      mark_member(context_, kWideIssuerFormats);
     key_waits_.issuers_changed();
     key_fetcher_.look();
   }

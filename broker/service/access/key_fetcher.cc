@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/service/cluster/stored_formats.h"
 #include "broker/service/tables/platform_service.h"
 #include "protocol/base/log.h"
 #include "protocol/sasl/client_certificate.h"
@@ -48,7 +49,7 @@ void KeyFetcher::look() {
     JobPtr& job = jobs_[name];
     if (!job)
       job = std::make_shared<Job>(
-          Job{name, issuer.url, sasl::pem_of_certificates(issuer.authorities), revision_of(name)});
+          Job{name, issuer.url, issuer.keys_url, sasl::pem_of_certificates(issuer.authorities), revision_of(name)});
     start_if_due(job);
   }
 }
@@ -63,6 +64,7 @@ void KeyFetcher::start_if_due(const JobPtr& job) {
   if (job->is_busy || (now < job->due && (!job->is_asked || now < job->next_asked))) return;
   if (std::exchange(job->is_asked, false)) job->next_asked = now + kAskedEvery;
   job->is_busy = true;
+  if (!job->keys_url.empty()) return get(job, job->keys_url, &KeyFetcher::take_keys);
   get(job, sasl::discovery_url(job->url), &KeyFetcher::take_discovery);
 }
 
@@ -90,6 +92,10 @@ Result<void> KeyFetcher::take_keys(const JobPtr& job, const std::string& body) {
   const auto keys = sasl::read_key_set(body);
   if (!keys) return fail(keys.error());
   if (auto fits = check_issuer_keys({*keys}); !fits) return fits;
+  if (is_wide_issuer_row(issuer_keys_key(job->name), encode_row(IssuerKeys{*keys})))
+    if (auto allowed = check_formats(context_, kWideIssuerFormats, Errc::unsupported, "key sets of this size");
+        !allowed)
+      return allowed;
   // The issuer has withdrawn its earlier keys, even if none of the new ones fits.
   finish(job, *keys, keys->empty() ? fmt::format("its key set: {}", sasl::kNoUsableKey) : "");
   return {};
@@ -116,16 +122,16 @@ void KeyFetcher::finish(const JobPtr& job, std::vector<sasl::OutsideKey> keys, c
   const std::string key = issuer_keys_key(job->name);
   TableWrite write{key, encode_row(next), context_.auth.revision_of(key)};
   add_attribute(write.attributes, attribute::kBy, "Node:" + std::to_string(context_.options.node.value));
-  context_.service<PlatformService>().submit({std::string(kAuthTable), {std::move(write)}},
-                                             [this, weak = std::weak_ptr(job)](const Result<std::uint64_t>& written) {
-                                               const JobPtr alive = weak.lock();
-                                               if (!alive) return;
-                                               alive->is_busy = false;
-                                               if (written) return;
-                                               log_warn("the keys of the issuer '{}' can't be stored: {}", alive->name,
-                                                        written.error().message);
-                                               alive->due = context_.clock.steady() + kAskedEvery;
-                                             });
+  context_.service<PlatformService>().submit_auth(
+      {std::string(kAuthTable), {std::move(write)}},
+      [this, weak = std::weak_ptr(job)](const Result<std::uint64_t>& written) {
+        const JobPtr alive = weak.lock();
+        if (!alive) return;
+        alive->is_busy = false;
+        if (written) return;
+        log_warn("the keys of the issuer '{}' can't be stored: {}", alive->name, written.error().message);
+        alive->due = context_.clock.steady() + kAskedEvery;
+      });
 }
 
 }  // namespace sluice::broker

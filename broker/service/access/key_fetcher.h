@@ -39,7 +39,7 @@ class KeyFetcher {
  private:
   /// The fetches for one revision of an issuer's row.
   struct Job {
-    std::string name, url, ca_pem;
+    std::string name, url, keys_url, ca_pem;
     std::uint64_t revision = 0;
     SteadyTime due{0}, next_asked{0};
     SteadyTime next_reason{0};  ///< another reason for a lasting failure is not stored earlier

@@ -25,6 +25,7 @@ inline constexpr StoredFormats kQueueFormats{StoredKind::queues, kLevelOfQueues}
 /// The runs of spools that run_set.h marks with level 3.
 inline constexpr StoredFormats kSpoolFormats{StoredKind::spools, kLevelOfSpooledKeys};
 inline constexpr StoredFormats kIssuerFormats{StoredKind::issuers, kLevelOfIssuers};
+inline constexpr StoredFormats kWideIssuerFormats{StoredKind::wide_issuers, kLevelOfWideIssuers};
 /// The journal's entries of direct writes.
 inline constexpr StoredFormats kRunFormats{StoredKind::runs, kLevelOfRuns};
 

@@ -13,12 +13,21 @@
 namespace sluice::broker {
 namespace {
 
-constexpr std::string_view kOutsideIssuers = "outside issuers";
+struct NamedFormats {
+  StoredFormats formats;
+  std::string_view name;
+};
 
 /// Keys and links need an issuer, so they never come first.
-bool stores_issuer(const WriteTableCommand& command) {
-  return std::ranges::any_of(
-      command.writes, [](const TableWrite& one) { return one.value && one.key.starts_with(auth_key::kIssuers); });
+std::optional<NamedFormats> issuer_formats_of(const WriteTableCommand& command) {
+  std::optional<NamedFormats> needed;
+  for (const TableWrite& one : command.writes) {
+    if (!one.value) continue;
+    if (is_wide_issuer_row(one.key, *one.value))
+      return NamedFormats{kWideIssuerFormats, "issuers with --keys-url, --audience-claim, tenants or large key sets"};
+    if (one.key.starts_with(auth_key::kIssuers)) needed = NamedFormats{kIssuerFormats, "outside issuers"};
+  }
+  return needed;
 }
 
 /// Only for the check. Older releases read these rows, but their nodes would not keep a user within the amounts.
@@ -140,8 +149,8 @@ void PlatformService::send_auth_writes() {
     if (revision)
       if (auto sound = complete_auth_write(write.command, context_.auth, context_.cluster_time().count()); !sound)
         revision = fail(sound.error());
-    if (revision && stores_issuer(write.command))
-      if (auto allowed = check_formats(context_, kIssuerFormats, Errc::unsupported, kOutsideIssuers); !allowed)
+    if (const auto needed = issuer_formats_of(write.command); revision && needed)
+      if (auto allowed = check_formats(context_, needed->formats, Errc::unsupported, needed->name); !allowed)
         revision = fail(allowed.error());
     if (revision && stores_amount_limit(write.command))
       if (auto allowed =
@@ -162,9 +171,9 @@ void PlatformService::send_auth_writes() {
 }
 
 void PlatformService::submit_auth(WriteTableCommand command, Written done) {
-  if (!stores_issuer(command) || has_formats(context_, kIssuerFormats))
-    return submit(std::move(command), std::move(done));
-  allow_formats(context_, kIssuerFormats, Errc::unsupported, kOutsideIssuers,
+  const auto needed = issuer_formats_of(command);
+  if (!needed || has_formats(context_, needed->formats)) return submit(std::move(command), std::move(done));
+  allow_formats(context_, needed->formats, Errc::unsupported, needed->name,
                 [this, command = std::move(command), done = std::move(done)](const Result<void>& allowed) mutable {
                   allowed ? submit(std::move(command), std::move(done)) : done(fail(allowed.error()));
                 });

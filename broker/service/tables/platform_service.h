@@ -62,6 +62,8 @@ class PlatformService final : public TableViews {
   void caught_up(const Result<void>& newest);
   /// Submits a write that the node has made itself.
   void submit(WriteTableCommand command, Written done);
+  /// The same for `_auth`. It first marks the formats that the rows of issuers need.
+  void submit_auth(WriteTableCommand command, Written done);
   SharedKeyWrites& shared_key_writes() { return *shared_key_writes_; }
 
   // TableViews
@@ -102,7 +104,6 @@ class PlatformService final : public TableViews {
   void write_shared_keys(SharedKeyWrite shared, Write write);
   void send_writes();
   void send_auth_writes();
-  void submit_auth(WriteTableCommand command, Written done);
   void serve(ReaderId id, Reader& reader, std::optional<SteadyTime> committed_at = {});
   void send_page(ReaderId id, Result<RowPage> page);
   void take_changes(Table& table, const TableChanges& changes, SteadyTime committed_at);

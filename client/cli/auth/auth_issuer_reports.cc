@@ -30,7 +30,8 @@ std::vector<std::string> issuer_line(const AuthRows& rows, const std::string& na
   std::vector<std::string> sources, checks;
   for (const std::string& der : issuer.authorities)
     if (const auto facts = sasl::inspect_authority(der)) sources.push_back(facts->subject);
-  for (const std::string& audience : issuer.audiences) checks.push_back("aud=" + audience);
+  for (const std::string& audience : issuer.audiences)
+    checks.push_back(fmt::format("{}={}", issuer.audience_claim, audience));
   for (std::string& text : match_texts(issuer.requirements)) checks.push_back(std::move(text));
   const char* const state = issuer.has_given_keys ? ", given" : known.failure.empty() ? "" : ", failing";
   return {name,
@@ -149,6 +150,8 @@ nlohmann::ordered_json issuers_json(const AuthRows& rows) {
                    {"kind", issuer.issues_tokens() ? "tokens" : "certificates"},
                    {"url", text_or_null(issuer.url)},
                    {"audiences", issuer.audiences},
+                   {"audience_claim", issuer.audience_claim},
+                   {"keys_url", text_or_null(issuer.keys_url)},
                    {"name_claim", issuer.name_claim},
                    {"require", match_texts(issuer.requirements)},
                    {"roles", match_texts(issuer.roles)},

@@ -54,13 +54,16 @@ Result<std::vector<std::string>> certificates_in_file(const std::string& path) {
 
 std::vector<Flag> IssuerFlags::flags(bool changes) {
   std::vector<Flag> all = {
-      {"--audience", "NAME", "a token's claim aud must have this name, or one of several", &audiences_},
+      {"--audience", "NAME", "a token's audience must have this name, or one of several", &audiences_},
+      {"--audience-claim", "CLAIM", "the claim with the audience: aud by default; client_id for Cognito",
+       &audience_claim_},
       {"--ca", "PATH", "it issues client certificates; the PEM file has its CAs", &ca_path_, {}, Completes::files},
       {"--name", "CLAIM", "the claim with the subject: sub by default; for certificates cn, dn or uri", &name_claim_},
       {"--logins", "", "its subjects log in to the broker, and not only to gateways", &logins_},
       {"--role", "CLAIM:VALUE=ROLE", "a subject has the role if the claim has the value", &role_texts_},
       {"--require", "CLAIM=VALUE", "refuse a credential unless the claim has the value", &requirement_texts_},
       {"--keys", "PATH", "take the keys from this JWKS file, and fetch nothing", &keys_path_, {}, Completes::files},
+      {"--keys-url", "URL", "fetch the keys (JWKS) from here, and not through OpenID discovery", &keys_url_},
       {"--ca-file",
        "PATH",
        "the CA of the issuer's https, if the system lacks it",
@@ -69,7 +72,11 @@ std::vector<Flag> IssuerFlags::flags(bool changes) {
        Completes::files}};
   if (!changes) return all;
   all.insert(all.begin(), {"--url", "URL", "the claim iss of its tokens", &url});
-  all.push_back({"--unset", "FLAG", "take a flag back", &unset_, {"logins", "role", "require", "keys", "ca-file"}});
+  all.push_back({"--unset",
+                 "FLAG",
+                 "take a flag back",
+                 &unset_,
+                 {"logins", "role", "require", "keys", "ca-file", "keys-url", "audience-claim"}});
   return all;
 }
 
@@ -89,6 +96,7 @@ int IssuerFlags::read(const Session& session) {
     roles_.insert(*match);
   }
   if (url && url->empty()) return session.misused("the URL is empty", "give the claim iss of the issuer's tokens");
+  if (keys_url_ && keys_url_->empty()) return session.misused("--keys-url is empty", "give the issuer's jwks_uri");
   return read_files(session);
 }
 
@@ -110,8 +118,8 @@ int IssuerFlags::read_files(const Session& session) {
 }
 
 bool IssuerFlags::is_empty() const {
-  return !url && !name_claim_ && !keys_ && !logins_ && audiences_.empty() && requirements_.empty() && roles_.empty() &&
-         authorities_.empty() && unset_.empty();
+  return !url && !name_claim_ && !audience_claim_ && !keys_url_ && !keys_ && !logins_ && audiences_.empty() &&
+         requirements_.empty() && roles_.empty() && authorities_.empty() && unset_.empty();
 }
 
 Result<broker::Issuer> IssuerFlags::applied_to(broker::Issuer issuer) const {
@@ -126,7 +134,9 @@ Result<broker::Issuer> IssuerFlags::applied_to(broker::Issuer issuer) const {
   if (logins_ || unsets("logins")) issuer.logins = logins_;
   if (!roles_.empty() || unsets("role")) issuer.roles = roles_;
   if (!requirements_.empty() || unsets("require")) issuer.requirements = requirements_;
-  if (keys_ || unsets("keys")) issuer.has_given_keys = keys_.has_value();
+  if (audience_claim_ || unsets("audience-claim")) issuer.audience_claim = audience_claim_.value_or("aud");
+  if (keys_ || keys_url_ || unsets("keys-url")) issuer.keys_url = keys_url_.value_or("");
+  if (keys_ || keys_url_ || unsets("keys")) issuer.has_given_keys = keys_.has_value();
   if (!authorities_.empty() || unsets("ca-file") || (keys_ && issuer.issues_tokens()))
     issuer.authorities = authorities_;
   if (const auto sound = broker::check_issuer(issuer); !sound) return invalid_argument(sound.error().message);

@@ -27,7 +27,7 @@ class IssuerFlags {
   int read_files(const Session& session);
 
   std::vector<std::string> audiences_, requirement_texts_, role_texts_, unset_;
-  std::optional<std::string> name_claim_, keys_path_, ca_path_, https_ca_path_;
+  std::optional<std::string> name_claim_, audience_claim_, keys_url_, keys_path_, ca_path_, https_ca_path_;
   bool logins_ = false;
   std::set<broker::ClaimMatch> requirements_, roles_;
   std::vector<std::string> authorities_;

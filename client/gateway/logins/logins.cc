@@ -159,11 +159,8 @@ bool Logins::is_private(Credential credential) const {
   const auto token = sasl::read_outside_token(text);
   if (!token) return false;
   const std::vector<std::string_view> audiences = token->claims.values("aud");
-  const auto url = token->claims.text("iss");
   for (const auto& [name, issuer] : view_.issuers())
-    if (issuer.logins && issuer.url == url &&
-        std::ranges::find_first_of(audiences, issuer.audiences) != audiences.end())
-      return true;
+    if (issuer.logins && issuer.is_named_in(token->claims) && issuer.has_audience_in(token->claims)) return true;
   return std::ranges::any_of(audiences, [&](std::string_view audience) {
     return audience.starts_with("sluice:") || (audience == audience_ && view_.signing_keys().contains(token->key_id));
   });
