@@ -168,7 +168,11 @@ bool Cluster::services_may_return() const { return !closed_ && runtime_.clock().
 
 void Cluster::take_nodes(const proto::Repeated<native::pb::Node>& nodes) {
   nodes_.clear();
-  for (const auto& node : nodes) nodes_.emplace_back(node.id());
+  node_addresses_.clear();
+  for (const auto& node : nodes) {
+    nodes_.emplace_back(node.id());
+    node_addresses_.push_back(node);
+  }
   // The socket makes its client an administrator. No address would do that.
   if (!last_entry_ || last_entry_->form() == native::BrokerForm::socket) return;
   for (const auto& node : nodes) {

@@ -87,6 +87,7 @@ class Cluster final : public Connection::Owner {
 
   /// The nodes that serve, as the last answer has listed them.
   const std::vector<NodeId>& nodes() const { return nodes_; }
+  const std::vector<native::pb::Node>& node_addresses() const { return node_addresses_; }
   /// The leader of each Raft group; 0: it has none. Empty: the broker is a single node, or nobody has asked yet.
   const std::vector<NodeId>& group_leaders() const { return group_leaders_; }
   /// Keeps these two up to date from now on.
@@ -248,6 +249,7 @@ class Cluster final : public Connection::Owner {
   std::vector<ClusterObserver*> observers_;  ///< told in this order: who came first
   std::vector<ClusterObserver*> layout_observers_;
   std::vector<NodeId> nodes_, group_leaders_;
+  std::vector<native::pb::Node> node_addresses_;
   std::map<std::string, NodeId> coordinators_;  ///< by consumer group: the node to try first
   NodeId avoided_;                              ///< questions for any node go to it last
   SteadyTime shunned_until_{0};                 ///< until then they do not go to it at all

@@ -425,13 +425,15 @@ Pending<ClusterInfo> Admin::cluster(Timeout timeout) const {
   if (!impl_) return kNoAdmin;
   auto pending = impl_->core->pending<ClusterInfo>();
   impl_->core->post([core = impl_->core, timeout, done = pending.finisher()] {
-    core->cluster.connect(NodeId(0), core->deadline(timeout), [done](Result<ConnectionPtr> connection) {
-      if (!connection) return done(connection.error());
-      const pb::Welcome& welcome = (*connection)->welcome();
-      ClusterInfo info{welcome.cluster_id(), welcome.node_id(), welcome.server_software(), {}};
-      for (const auto& node : welcome.nodes()) info.nodes.push_back({node.id(), node.host(), node.port()});
-      done(std::move(info));
-    });
+    core->cluster.connect(NodeId(0), core->deadline(timeout),
+                          [&known = core->cluster, done](Result<ConnectionPtr> connection) {
+                            if (!connection) return done(connection.error());
+                            const pb::Welcome& welcome = (*connection)->welcome();
+                            ClusterInfo info{welcome.cluster_id(), welcome.node_id(), welcome.server_software(), {}};
+                            for (const auto& node : known.node_addresses())
+                              info.nodes.push_back({node.id(), node.host(), node.port()});
+                            done(std::move(info));
+                          });
   });
   return pending;
 }
