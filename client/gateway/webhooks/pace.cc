@@ -30,4 +30,10 @@ std::uint32_t Pace::places(SteadyTime now) const {
   return now < pause_ends_ ? 0 : 1;
 }
 
+void ReadAhead::note_record(bool is_selected, std::size_t bytes) {
+  constexpr std::size_t kMostJobs = 1'000, kMostBytes = 1U << 20;
+  const std::size_t wanted = is_selected ? jobs_ * (kPostsAtATime - 1) / kPostsAtATime : jobs_ + 1;
+  jobs_ = static_cast<std::uint32_t>(std::min({wanted, kMostJobs, kMostBytes / (bytes + 1)}));
+}
+
 }  // namespace sluice::gateway

@@ -27,4 +27,15 @@ class Pace {
   SteadyTime pause_ends_{0};
 };
 
+/// The further jobs that a webhook with a key takes, because most of them need no post. The number settles where they
+/// hold about eight selected records, so the other gateways still get their share of the posts.
+class ReadAhead {
+ public:
+  void note_record(bool is_selected, std::size_t bytes);
+  std::uint32_t jobs() const { return jobs_; }
+
+ private:
+  std::uint32_t jobs_ = 0;
+};
+
 }  // namespace sluice::gateway

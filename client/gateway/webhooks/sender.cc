@@ -98,7 +98,8 @@ void Sender::set_places() {
   else
     rest_ends_ = std::max(rest_ends_, now + kShortRest / 10);
   if (const SteadyTime until = std::max(rest_ends_, pace_.pause_ends()); now < until) next_places_.set(until - now);
-  const std::uint32_t places = drains_ || topic_id_.empty() || now < rest_ends_ ? 0 : pace_.places(now);
+  std::uint32_t places = drains_ || topic_id_.empty() || now < rest_ends_ ? 0 : pace_.places(now);
+  if (places > 1 && !webhook_.key.empty()) places += ahead_.jobs();
   if (std::exchange(places_, places) != places) worker_.set_parallel(places);
 }
 
@@ -118,10 +119,13 @@ void Sender::on_job(std::shared_ptr<Post> post) {
   ask_for_job();
   if (places_ == 0) return;
   // The posts of an earlier worker may still be under way.
-  if (arrived_.size() + clearing_.size() + sent_.size() >= places_) return rest();
+  if (webhook_.key.empty() && arrived_.size() + clearing_.size() + sent_.size() >= places_) return rest();
   const Record& record = post->record();
   const std::size_t bytes =
       record.key.value_or("").size() + record.value.value_or("").size() + record.encoded_headers.size();
+  const std::uint32_t was_ahead = ahead_.jobs();
+  ahead_.note_record(is_selected(record), bytes);
+  if (ahead_.jobs() < was_ahead) set_places();
   auto memory = outlet_.reserve(is_selected(record) ? bytes : 0);  // another record stays only for a moment
   if (!memory) {
     wanted_bytes_ = bytes;
@@ -136,6 +140,7 @@ void Sender::give_back() {
   if (clearance_) next_clearance_.set({});
   clearance_.reset();
   clearing_.clear();
+  waiting_.clear();
   arrived_.clear();
 }
 
@@ -158,13 +163,22 @@ void Sender::on_cleared(const Result<Cleared>& cleared) {
   for (auto& post : std::exchange(clearing_, {})) {
     if (!is_selected(post->record())) {
       post->skip();
+    } else if (!sent_.empty() && sent_.size() >= pace_.places(context_.clock.steady())) {
+      waiting_.push_back(std::move(post));
     } else if (!post->is_lost()) {
       const auto place = sent_.insert(sent_.end(), std::move(post));
       (*place)->send(outlet_, url_, *cleared,
-                     {[this](const Attempt& attempt) { on_tried(attempt); }, [this, place] { sent_.erase(place); }});
+                     {[this](const Attempt& attempt) { on_tried(attempt); }, [this, place] { on_ended(place); }});
     }
   }
   arrived_.empty() ? next_clearance_.set(kIdleClearanceEvery) : begin_clearance();
+}
+
+void Sender::on_ended(Posts::iterator post) {
+  sent_.erase(post);
+  if (waiting_.empty()) return;
+  arrived_.splice(arrived_.begin(), waiting_);
+  begin_clearance();
 }
 
 void Sender::on_tried(const Attempt& attempt) {

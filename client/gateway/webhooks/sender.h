@@ -2,6 +2,8 @@
 //
 //   arrived --a Clearance begins--> clearing --it holds--> sent --> its outcome
 //
+// A job that was read ahead may find no place among the posts. It is then `waiting`, and arrives again when a post ends.
+//
 // Invariants: it creates no queue. No job is sent or skipped by a definition that was outdated when the job arrived. The
 // gateway's own troubles use no attempt. Thread safety: the loop's thread. Owner: Webhooks.
 #pragma once
@@ -38,6 +40,7 @@ class Sender {
   void begin_clearance();
   void on_cleared(const Result<Cleared>& cleared);
   void on_tried(const Attempt& attempt);
+  void on_ended(Posts::iterator post);
   /// Gives back the jobs that are not sent.
   void give_back();
   /// Takes no job for a second.
@@ -51,9 +54,10 @@ class Sender {
   web::Url url_;
   sluice_work::Worker worker_;
   std::string topic_id_;  ///< at the worker's first clearance
-  Posts arrived_, clearing_, sent_;
+  Posts arrived_, clearing_, waiting_, sent_;
   std::optional<Clearance> clearance_;
   Pace pace_;
+  ReadAhead ahead_;
   std::uint32_t places_ = 0;
   std::size_t wanted_bytes_ = 0;  ///< of a record that found no memory
   SteadyTime rest_ends_{0};

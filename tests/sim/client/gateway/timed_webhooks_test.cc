@@ -48,6 +48,34 @@ TEST_F(TimedWebhooks, LargeRecordsWaitForMemoryAndHoldUpNoOtherWebhook) {
   EXPECT_EQ(slow.queue().jobs.dead, 2U);
 }
 
+TEST_F(TimedWebhooks, OtherKeysAreSkippedBesideEightPosts) {
+  start();
+  Receiver receiver(*site, 9'000, "own", {{"attempts", "1"}});
+  receiver.status = Receiver::kHangs;
+  const Producer producer = site->client.producer();
+  for (int nth = 1; nth < 1'000; ++nth)
+    (void)producer.publish(kTopic, {nth % 90 == 0 ? "own" : "other", std::to_string(nth)});
+  site->run_for(10s);
+  EXPECT_EQ(receiver.posts.size(), 8U);
+  EXPECT_EQ(receiver.queue().jobs.ready, 0U);
+  receiver.status = 200;
+  site->run_for(20s);
+  EXPECT_EQ(site->counts["taken posts"], 3U);
+}
+
+TEST_F(TimedWebhooks, TheGuardsListOfNodesFollowsTheCluster) {
+  start({.nodes = 3, .gateways = 0});
+  site->nodes[2]->die(false);
+  site->run_for(20s);
+  std::vector<OwnerId> owners;
+  const Client reading = site->new_client(owners);
+  const auto known = [&] { return site->await([&] { return reading.admin().cluster(); }).value().nodes.size(); };
+  EXPECT_EQ(known(), 2U);
+  site->nodes[2]->boot();
+  site->run_for(20s);
+  EXPECT_EQ(known(), 3U);
+}
+
 TEST_F(TimedWebhooks, AGatewayWithAnOldUrlSendsNothing) {
   start();
   Receiver receiver(*site, 9'000, {}, {{"attempts", "1"}});
