@@ -85,8 +85,9 @@ Cluster::Link* Cluster::link_of(NodeId node) {
   for (auto& link : links_) {
     if (node.value != 0 && link->node != node && !link->is_socket()) continue;
     if (link->connection && link->connection->ready()) {
-      if (link->node != avoided_) return link.get();
-      avoided = link.get();
+      if (link->node != avoided_ && !link->connection->silent()) return link.get();
+      // Beside two frozen nodes, only the one without a controller answers.
+      if (!avoided || avoided->connection->silent()) avoided = link.get();
     }
     if (!fallback) fallback = link.get();
   }

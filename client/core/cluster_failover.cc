@@ -57,7 +57,10 @@ void Cluster::ping_source() {
     if (weak.expired()) return;
     ping_source();
     if (const ConnectionPtr source = layout_source_.lock(); source && source->ready())
-      unless_it_answers(source, [this](Connection& silent) { ask_another_than(silent.node()); });
+      unless_it_answers(source, [this](Connection& silent) {
+        silent.note_silence();
+        ask_another_than(silent.node());
+      });
   });
 }
 

@@ -222,6 +222,7 @@ void Connection::read() {
 
 void Connection::take(Frame frame) {
   last_frame_ = runtime_.clock().steady();
+  silent_ = false;
   ++statistics_.frames_received;
   switch (frame.kind) {
     case FrameKind::notice: {

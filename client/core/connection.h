@@ -51,6 +51,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void give_up(Error why);
 
   bool ready() const { return welcomed_ && !closed_ && !going_away_; }
+  /// Its node has missed a PING, and has sent nothing since.
+  bool silent() const { return silent_; }
+  void note_silence() { silent_ = true; }
   bool closed() const { return closed_; }
   const native::pb::Welcome& welcome() const { return welcome_; }
   NodeId node() const { return NodeId(welcome_.node_id()); }
@@ -125,6 +128,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   Clock::TimerId idle_timer_ = 0, renewal_timer_ = 0;
   std::string token_file_, token_;  ///< of the login; empty: the line has no such file
   SteadyTime login_ends_{0};
+  bool silent_ = false;
   SteadyTime last_traffic_{0}, last_frame_{0};
   bool welcomed_ = false, closed_ = false, going_away_ = false, writing_ = false, flush_due_ = false, pinged_ = false;
 };
