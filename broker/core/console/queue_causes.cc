@@ -17,7 +17,7 @@ constexpr std::int64_t kNoticeableMs = 5'000;
 constexpr std::int64_t kLongStallMs = 300'000, kLongRunMs = 3'600'000;
 /// One bad job fails so often by default, and that is no fault of its queue.
 constexpr std::uint64_t kFailuresOfOneJob = 10;
-/// A death or a loss is new for so long. Nobody has to dismiss its warning.
+/// A loss has no repair that the broker could see, so its warning ends after this time.
 constexpr std::int64_t kNewEventMs = 3'600'000;
 constexpr std::int64_t kRecentFailureMs = 60'000, kLossIsToldMs = 7 * 86'400'000LL;
 
@@ -229,7 +229,7 @@ struct QueueCauseList {
     add({"dead", true, std::move(text),
          fmt::format("{} shows the reasons. After a repair, {} runs the jobs again. {} drops them.",
                      command("peek", "--dead"), command("redrive"), command("purge", "--dead")),
-         job ? job->id : "", job && job->age_ms < kNewEventMs});
+         job ? job->id : "", true});
   }
 
   /// A failure explains something while its job may still wait for the next attempt.
@@ -246,7 +246,7 @@ struct QueueCauseList {
   void only_failures() {
     const std::int64_t failing_ms = std::min(jobs.failing_ms, jobs.idle_ms);
     if (jobs.failures_in_a_row <= kFailuresOfOneJob || failing_ms < kLongStallMs) return;
-    if (!is_retrying() && !(jobs.last_dead && jobs.last_dead->age_ms < kNewEventMs)) return;
+    if (!is_retrying() && jobs.dead == 0 && !(jobs.last_dead && jobs.last_dead->age_ms < kNewEventMs)) return;
     add({"failing",
          true,
          fmt::format("No job has been done for {}, and {} have failed.", phrase::duration(failing_ms),

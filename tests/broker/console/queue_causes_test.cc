@@ -110,7 +110,7 @@ TEST_F(QueueCauses, APoisonJobIsNamedWhileItWaitsAndWhenItIsDead) {
     led(nth).set_dead_total(1);
     set(led(nth).mutable_last_dead(), 60);
   }
-  EXPECT_EQ(codes(), "dead! ");
+  EXPECT_EQ(codes(), "dead! queue_dead ") << "age repairs nothing";
   set(led().mutable_last_dead(), 3, 10, "bad");
   EXPECT_EQ(codes(), "dead! queue_dead ");
   EXPECT_EQ(text(), "2 jobs are dead. Job mail/1/17 died last, 3 min ago and after 10 attempts: \"bad\".");
