@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include "client/gateway/otlp/receiver.h"
+#include "client/gateway/outcomes/outcomes.h"
 #include "client/gateway/presence.h"
 #include "client/gateway/registry/registry.h"
 #include "client/gateway/routing/admission.h"
@@ -171,6 +172,10 @@ class WiredGateway final : public Gateway {
     if (std::exchange(trusted_logins_, admission_.trusts_logins()) && !trusted_logins_)
       for (Visit& visit : visits_)
         if (visit.caller && !visit.route->given.is_public) visit.end_lasting(Ending::reconnect);
+    ++looks_;
+    if (looks_ % 10 == 0)
+      for (Visit& visit : visits_) visit.note_if_overdue();
+    if (is_ready() && looks_ % 2 == 0) outcomes_.review();
     presence_.report_if_due();
   }
 
@@ -179,10 +184,12 @@ class WiredGateway final : public Gateway {
   Events events_;
   bool is_ready_ = false, is_administrator_ = false, knows_own_roles_ = false, trusted_logins_ = false;
   std::optional<Nanos> streams_end_within_;
+  std::uint64_t looks_ = 0;
   Desk desk_{context_};
   Routes routes_{context_};
   ItemWatch items_{context_.problems};
   Webhooks webhooks_{context_};
+  Outcomes outcomes_{context_, routes_, webhooks_};
   FollowedKeys users_{context_, "the users", {}, [this](const FollowedKeys::Changes& changes) { on_users(changes); }};
   FollowedKeys definitions_{context_,
                             "its routes",

@@ -23,6 +23,7 @@ struct Names {
   std::string access_topic() const { return set + ".access"; }
   std::string counts_topic() const { return set + ".counts"; }
   std::string figures_topic() const { return set + ".figures"; }
+  std::string problems_topic() const { return set + ".problems"; }
   std::string usage_topic() const { return set + ".usage"; }
   /// The flags of `sluice auth allow` for all of these.
   std::string right() const { return "--gateway " + set; }

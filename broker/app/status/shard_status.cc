@@ -183,6 +183,8 @@ void ShardUnit::ask_cluster(Asker asker, const Access& rights, ProblemScope scop
     const FiguresPtr figures = std::exchange(call->figures, nullptr);
     whole.problems = problems_of(*figures, call->rights, &whole.problems, scope);
     whole.gaps = gaps_of(*figures, whole.problems);
+    if (figures->nodes.empty() && figures->missing.empty())  // the survey has not ended in time
+      for (const auto& [id, row] : services_.cluster().node_rows()) whole.gaps.nodes.push_back(id);
     std::exchange(call->done, nullptr)(std::move(*call->node), std::move(whole));
   };
   ask_threads(asker == Asker::metrics, [call, answer_if_whole](NodeSnapshot node) {

@@ -158,7 +158,9 @@ std::string as_text(const ToldStatus& told) {
   for (const auto& [service, state] : told.rollouts)
     text += fmt::format("rollout      {}: {} at {} %\n", visible(service), visible(state.version), state.percent);
   text += "\n";
-  if (exit_status(told) == kDone) text += "All is well.\n";
+  const bool gateways_are_well =
+      std::ranges::count(told.report.problems, "gateway_problems", &ClusterProblem::code) == 0;
+  if (exit_status(told) == kDone) text += gateways_are_well ? "All is well.\n" : "The broker itself is well.\n";
   return text + status_problems_text(told.report);
 }
 
@@ -264,7 +266,8 @@ int status(Session& session, const StatusOptions& given) {
     told.mesh = summarize_mesh(session, client->admin());
     if (auto catalog = routes.get()) told.rollouts = std::move(catalog->rollouts);
     told.gateways = registered_sets(session, *client);
-    add_notices(notices_of_sets(session, *client, told.gateways), told.report);
+    for (ClusterProblem& one : problems_of_sets(session, *client, told.gateways))
+      told.report.problems.push_back(std::move(one));
   }
   if (auto offered = platform.get()) told.platform = std::move(*offered);
   const int printed = session.print(json ? dump(as_json(told)) : as_text(told));

@@ -35,20 +35,28 @@ std::vector<RegisteredSet> registered_sets(const Session& session, const Client&
   return sets;
 }
 
-std::vector<BrokerProblem> notices_of_sets(const Session& session, const Client& client,
-                                           const std::vector<RegisteredSet>& sets) {
+std::vector<ClusterProblem> problems_of_sets(const Session& session, const Client& client,
+                                             const std::vector<RegisteredSet>& sets) {
   if (sets.empty() || !may_read_everything(client.admin(), patience_for_sets(session))) return {};
-  std::vector<BrokerProblem> notices;
+  std::vector<ClusterProblem> found;
   for (const RegisteredSet& set : sets) {
     const auto survey = survey_set({session, client, {set.name}, patience_for_sets(session)});
     if (!survey) break;
-    if (const SetProblems& all = survey->problems; !all.empty())
-      notices.push_back({"gateway_problems", false,
-                         fmt::format("{} has {}{}: {}", set.name, count_of(all.size(), "problem"),
-                                     all.size() > 1 ? ", among them" : "", all.front().text),
-                         set.command + " says what to do"});
+    SetProblems all;
+    for (const SetProblem& one : survey->problems)
+      if (one.code == gateway::kRouteFailing)
+        found.push_back({"gateway_" + one.code, one.subject, "warning", one.text, one.advice});
+      else
+        all.push_back(one);
+    if (!all.empty())
+      found.push_back({"gateway_problems",
+                       {},
+                       "notice",
+                       fmt::format("{} has {}{}: {}", set.name, count_of(all.size(), "problem"),
+                                   all.size() > 1 ? ", among them" : "", all.front().text),
+                       set.command + " says what to do"});
   }
-  return notices;
+  return found;
 }
 
 }  // namespace sluice::cli

@@ -2,6 +2,8 @@
 // Invariants: a failure leaves a set out. A broker without gateways gets one small request. Owner: `sluice gateway`.
 #pragma once
 
+#include <sluice/inspection.h>
+
 #include "client/cli/base/session.h"
 
 namespace sluice::cli {
@@ -14,8 +16,8 @@ struct RegisteredSet {
 };
 
 std::vector<RegisteredSet> registered_sets(const Session& session, const Client& client);
-/// Returns one notice for each set with problems. Only administrators get them.
-std::vector<BrokerProblem> notices_of_sets(const Session& session, const Client& client,
-                                           const std::vector<RegisteredSet>& sets);
+/// Returns a warning for each failing route, and one notice for the other problems of each set. Only administrators get them.
+std::vector<ClusterProblem> problems_of_sets(const Session& session, const Client& client,
+                                             const std::vector<RegisteredSet>& sets);
 
 }  // namespace sluice::cli

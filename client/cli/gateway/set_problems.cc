@@ -26,9 +26,7 @@ void add_webhook_problems(const GatewaySet& set, const std::string& name, const 
     return add("missing_queue", true,
                fmt::format("posts nothing, because it has no queue for '{}'", webhook.value->topic),
                set.command("webhook set", name) + " lets it begin at the topic's end");
-  if (queue->paused)
-    add("webhook_paused", false, "is paused, by an operator or by a 410 of its receiver",
-        fmt::format("`sluice queue resume {}` ends the pause", queue->name));
+  if (queue->paused) into.push_back(as_set_problem(gateway::paused_webhook(set.names, name)));
   if (queue->jobs.dead != 0)
     add("webhook_dead_jobs", false,
         (queue->complete ? "has " : "has at least ") + count_of(queue->jobs.dead, "dead job"),
@@ -66,8 +64,7 @@ SetProblems problems_of_webhooks(const GatewaySet& set, const StoredWebhooks& we
   for (const auto& [name, webhook] : webhooks) add_webhook_problems(set, name, webhook, queues, sees_all, all);
   for (const auto& [name, queue] : queues)
     if (sees_all && !webhooks.contains(name) && gateway::check_item_name("webhook", name))
-      all.push_back({{"queue_without_webhook", false, fmt::format("the queue '{}' has no webhook", queue->name),
-                      set.command("webhook remove", name) + " deletes it"}});
+      all.push_back(as_set_problem(gateway::queue_without_webhook(set.names, name)));
   return all;
 }
 

@@ -3,14 +3,20 @@
 #pragma once
 
 #include "client/cli/gateway/webhook_queue.h"
+#include "client/gateway/definitions/set_problems.h"
 
 namespace sluice::cli {
 
 struct SetProblem : BrokerProblem {
   std::string about = {};                  ///< `route 'orders'`, as a gateway's text names it too
   std::vector<std::string> gateways = {};  ///< those that report it
+  std::string subject = {};                ///< as in its alert
 };
 using SetProblems = std::vector<SetProblem>;
+
+inline SetProblem as_set_problem(const gateway::Problem& told) {
+  return {{told.code, told.is_error, told.text, told.advice}, {}, {}, told.subject()};
+}
 
 SetProblems problems_of_routes(const GatewaySet& set, const StoredRoutes& routes);
 SetProblems problems_of_webhooks(const GatewaySet& set, const StoredWebhooks& webhooks, const WebhookQueues& queues);

@@ -8,7 +8,7 @@
 namespace sluice::cli {
 namespace {
 
-constexpr std::int64_t kGatewaySilentAfterMs = 4 * gateway::kFiguresEveryMs, kGatewayForgottenAfterMs = 60'000;
+constexpr std::int64_t kGatewaySilentAfterMs = gateway::kSilentAfterMs, kGatewayForgottenAfterMs = 60'000;
 constexpr char kSilentGateway[] = "silent";
 
 Result<void> read_gateways(const GatewaySet& set, SetSurvey& into) {
@@ -49,7 +49,7 @@ void add_reported_problem(const std::string& id, const gateway::Problem& told, S
     return known.code == told.code &&
            (known.text == told.text || (!known.about.empty() && told.text.starts_with("the " + known.about)));
   });
-  if (same == into.end()) same = into.insert(same, SetProblem{{told.code, told.is_error, told.text, told.advice}});
+  if (same == into.end()) same = into.insert(same, as_set_problem(told));
   if (std::ranges::count(same->gateways, id) == 0) same->gateways.push_back(id);
 }
 
@@ -65,9 +65,7 @@ void find_set_problems(const GatewaySet& set, SetSurvey& survey) {
         problems_of_webhooks(set, survey.webhooks, survey.queues)})
     all.insert(all.end(), found.begin(), found.end());
   for (const auto& [id, one] : survey.gateways) {
-    if (one.state == kSilentGateway)
-      all.push_back({{"gateway_silent", false, fmt::format("the gateway {} has fallen silent", gateway::quote(id)),
-                      "Check its process, its log, its clock and its way to the broker"}});
+    if (one.state == kSilentGateway) all.push_back(as_set_problem(gateway::silent_gateway(id)));
     for (const gateway::Problem& told : one.problems) add_reported_problem(id, told, all);
   }
   SetProblems ordered;

@@ -24,6 +24,9 @@ enum class Severity : std::uint8_t { notice, warning, error };
 constexpr std::string_view name_of(Severity severity) {
   return severity == Severity::error ? "error" : severity == Severity::warning ? "warning" : "notice";
 }
+constexpr Severity severity_named(std::string_view name) {
+  return name == "error" ? Severity::error : name == "notice" ? Severity::notice : Severity::warning;
+}
 
 /// Gateways name alerts and receivers to each other by such numbers, so that they reveal no name and no URL.
 using Mark = std::uint64_t;
@@ -43,6 +46,8 @@ struct Alert {
   WallTime started{0};
   std::optional<WallTime> ended = {};
   bool is_fading = false;  ///< its problem is gone, and may still return
+  std::string about = {};  ///< the culprit of an outage, as in Problem::about; empty: it is none
+  std::int32_t node = 0;   ///< only this node can tell that it has ended; 0: any
 
   Mark mark() const { return mark_of(code + " " + subject); }
 };

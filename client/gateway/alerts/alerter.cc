@@ -7,6 +7,8 @@
 #include "client/gateway/alerts/courier.h"
 #include "client/gateway/alerts/ledger.h"
 #include "client/gateway/alerts/peers.h"
+#include "client/gateway/alerts/posted.h"
+#include "client/gateway/alerts/set_watch.h"
 #include "client/gateway/alerts/tracker.h"
 #include "protocol/base/log.h"
 
@@ -48,8 +50,11 @@ class WiredAlerter final : public Alerter {
     client_ = client;
     if (client || rounds_ == 0) next_round_.set({});
     if (!client) return;
-    peers_.emplace(Context{context_.options, context_.seams, {*client, {}, {}, {}}, context_.problems},
-                   [this] { return note(); });
+    connected_.emplace(Context{context_.options, context_.seams, {*client, {}, {}, {}}, context_.problems});
+    peers_.emplace(*connected_, [this] { return note(); });
+    set_watch_.emplace(*connected_);
+    posted_.emplace(*connected_);
+    loaded_by_ = context_.clock.steady() + kAnswerLimit;
   }
 
   Counts counts() const override {
@@ -62,6 +67,7 @@ class WiredAlerter final : public Alerter {
   void begin_round() {
     began_ = context_.clock.steady();
     if (!client_) return take(client_.error());
+    set_watch_->look();
     if (!tracker_.has_cluster_id())
       client_->admin().cluster(kAnswerLimit).then(context_.on_loop(life_, [this](const Result<ClusterInfo>& cluster) {
         if (cluster) tracker_.set_cluster_id(cluster->cluster_id);
@@ -72,28 +78,42 @@ class WiredAlerter final : public Alerter {
   }
 
   void take(const BrokerAnswer& answer) {
-    tracker_.take(answer, context_.problems.present, context_.clock.steady(), context_.clock.wall());
+    restore_once();
+    std::list<Problem> of_gateways = context_.problems.present;
+    if (set_watch_) set_watch_->add_problems(peers_->registered(), of_gateways);
+    tracker_.take(answer, of_gateways, context_.clock.steady(), context_.clock.wall());
     open_ = tracker_.open();
     if (answer) return peers_->ask([this] { end_round(); });
     if (peers_) peers_->miss();
     end_round();
   }
 
+  void restore_once() {
+    if (!posted_ || !posted_->is_loaded() || std::exchange(is_restored_, true)) return;
+    for (Channel& channel : channels_)
+      for (const Alert& alert : posted_->open_at(channel.courier.receiver().mark())) {
+        tracker_.restore(alert);
+        channel.ledger.restore(alert, began_);
+      }
+  }
+
   void end_round() {
     ++rounds_;
     next_round_.set(std::max<Nanos>(began_ + round_ - context_.clock.steady(), {}));
+    if (!is_restored_ && began_ < loaded_by_) return;
     const std::vector<Note> notes = peers_ ? peers_->notes() : std::vector<Note>();
     for (Channel& channel : channels_) {
       if (channel.courier.is_busy()) continue;
       const std::vector<Alert> planned = channel.ledger.plan(open_, notes, began_, context_.clock.wall());
-      if (planned.empty()) continue;
+      if (planned.empty() && !channel.failing.is_raised()) continue;
       channel.courier.post(
           planned, [this, &channel, planned](const base::Result<void>& outcome) { settle(channel, planned, outcome); });
     }
   }
 
-  /// A failure becomes an alert itself. Its posts go on, and so the gateway learns when the receiver is back.
-  void settle(Channel& channel, const std::vector<Alert>& planned, const base::Result<void>& outcome) const {
+  /// A failure becomes an alert itself. The posts go on, even if they are empty, until the receiver is back.
+  void settle(Channel& channel, const std::vector<Alert>& planned, const base::Result<void>& outcome) {
+    if (outcome && posted_) posted_->note(channel.courier.receiver().mark(), planned);
     const std::string& name = channel.courier.receiver().name;
     channel.ledger.settle(planned, outcome.has_value());
     ++(outcome ? channel.posts.delivered : channel.posts.failed);
@@ -119,7 +139,13 @@ class WiredAlerter final : public Alerter {
   Tracker tracker_;
   OpenAlerts open_;
   std::list<Channel> channels_;
+  // These exist from the first connection on.
+  std::optional<Context> connected_;
   std::optional<Peers> peers_;
+  std::optional<SetWatch> set_watch_;
+  std::optional<Posted> posted_;
+  SteadyTime loaded_by_{0};  ///< later posts don't wait for `posted_`, and may repeat an alert
+  bool is_restored_ = false;
   SteadyTime began_{0};
   std::uint64_t rounds_ = 0;
   Deadline next_round_{context_.clock, [this] { begin_round(); }};

@@ -1,6 +1,6 @@
 // Runs the rounds of alerts: it asks the broker, asks the other gateways, and posts to each receiver.
 //
-// Invariants: it writes nothing to the broker, and runs before the gateway has a connection. A slow receiver delays no
+// Invariants: it needs no write to the broker, and runs before the gateway has a connection. A slow receiver delays no
 // other one. Thread safety: the loop's thread. Owner: the program, if it has `--alert`.
 #pragma once
 

@@ -13,13 +13,30 @@ struct Cause {
   bool needs_same_subject = false;
 };
 
+// The outages of one service, topic or webhook share one alert, which lasts until all are over. They are these problems of
+// the broker, and those of gateways that have Problem::about.
+inline constexpr std::string_view kOutagesOfAService = "service_without_instances policy_without_instances";
+/// The service may still answer during these.
+inline constexpr std::string_view kPartialOutages = "service_crash_loop split_without_instances instance_unreachable";
+/// These open only if no other outage of their culprit is known.
+inline constexpr std::string_view kSymptoms = "gateway_route_failing gateway_webhook_failing";
+// An outage explains these problems of a consumer group or a queue with the culprit's name.
+inline constexpr std::string_view kStallsOfAGroup =
+    "group_crash_loop group_stuck group_without_members group_member_gone lag_grows";
+inline constexpr std::string_view kStallsOfAQueue =
+    "queue_no_workers queue_stuck queue_failing queue_paused queue_dead";
+
+/// These need no figures of other nodes, so a list with gaps has them, too.
+inline constexpr std::string_view kKnownToEachNode =
+    "groups_without_leader nodes_down node_replaced zones_broken zones_alike zones_unequal partitions_nearly_used_up";
+
 inline constexpr std::array kCauses = {
-    Cause{"broker_unreachable", "gateway_missing_right gateway_unauthenticated"},
+    Cause{"broker_unreachable", "gateway_missing_right gateway_unauthenticated gateway_route_failing"},
     Cause{"groups_without_leader",
           "moves_stuck moves_blocked "
           "nodes_down nodes_silent link_broken replicas_behind journal_nearly_full group_stuck group_without_members "
           "group_member_gone lag_grows queue_no_workers queue_stuck transaction_stuck instances_silent "
-          "service_without_instances"},
+          "service_without_instances gateway_route_failing gateway_silent"},
     Cause{"nodes_down", "nodes_silent link_broken replicas_behind"},
     Cause{"moves_blocked", "zones_broken"},
     Cause{"shard_stuck", "nodes_silent replicas_behind"},
@@ -33,6 +50,13 @@ inline constexpr std::array kCauses = {
     Cause{"group_crash_loop", "group_stuck group_without_members group_member_gone lag_grows", true},
     Cause{"group_stuck", "group_without_members group_member_gone lag_grows", true},
     Cause{"group_without_members", "group_member_gone lag_grows", true},
+    Cause{"instance_unreachable", "mesh_off", true},
+    Cause{"disk_full", "logs_refused"},
+    Cause{"logs_refused", "clients_denied"},
+    Cause{"queue_failing", "queue_dead queue_blocked", true},
+    Cause{"queue_stuck", "queue_long_running queue_retention", true},
+    Cause{"queue_no_workers", "queue_stuck queue_retention", true},
+    Cause{"gateway_no_certificate", "gateway_route_failing"},
     Cause{"certificate_expired", "certificate_expires", true},
     Cause{"gateway_certificate_expired", "gateway_certificate_expires"},
     Cause{"gateway_missing_right", "clients_denied"},

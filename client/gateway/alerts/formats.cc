@@ -65,23 +65,27 @@ std::string slack_body(const std::vector<const Alert*>& alerts, std::string_view
   if (more_alerts + more_ends > 0)
     text += fmt::format("Further alerts: {} open, {} resolved. `sluice status --output json` lists all problems.\n",
                         more_alerts, more_ends);
+  if (alerts.empty()) text += "Posts of alerts have failed for a while, and arrive again.\n";
   text += "From Sluice's gateway on " + for_slack(machine);
   return fmt::format(R"({{{},"mrkdwn":false,"parse":"none","unfurl_links":false,"unfurl_media":false}})",
                      text_members({{"text", text}}));
 }
 
+std::string present_text(const Alert& alert) { return (alert.ended ? "this has ended. It was: " : "") + alert.text; }
+
 /// The labels identify an alert, so all gateways must make the same ones.
 std::string alertmanager_item(const Alert& alert, std::string_view machine, WallTime now) {
   // Alertmanager refuses an end before the start, and the clock may have been set back.
   const WallTime ends = alert.ended.value_or(now + kValidFor), starts = std::min({alert.started, now, ends});
-  return fmt::format(R"({{"labels":{{{}}},"annotations":{{{}}},{}}})",
-                     text_members({{"alertname", "SluiceProblem"},
-                                   {"code", alert.code},
-                                   {"subject", alert.subject},
-                                   {"severity", name_of(alert.severity)},
-                                   {"cluster_id", alert.cluster_id}}),
-                     text_members({{"summary", alert.text}, {"description", alert.advice}, {"gateway", machine}}),
-                     text_members({{"startsAt", rfc3339_text(starts)}, {"endsAt", rfc3339_text(ends)}}));
+  return fmt::format(
+      R"({{"labels":{{{}}},"annotations":{{{}}},{}}})",
+      text_members({{"alertname", "SluiceProblem"},
+                    {"code", alert.code},
+                    {"subject", alert.subject},
+                    {"severity", name_of(alert.severity)},
+                    {"cluster_id", alert.cluster_id}}),
+      text_members({{"summary", present_text(alert)}, {"description", alert.advice}, {"gateway", machine}}),
+      text_members({{"startsAt", rfc3339_text(starts)}, {"endsAt", rfc3339_text(ends)}}));
 }
 
 std::string json_item(const Alert& alert) {
@@ -90,7 +94,7 @@ std::string json_item(const Alert& alert) {
                                    {"code", alert.code},
                                    {"subject", alert.subject},
                                    {"severity", name_of(alert.severity)},
-                                   {"text", alert.text},
+                                   {"text", present_text(alert)},
                                    {"advice", alert.advice},
                                    {"cluster_id", alert.cluster_id}}),
                      alert.started.count(), alert.ended ? std::to_string(alert.ended->count()) : "null");

@@ -21,7 +21,8 @@ std::vector<Alert> Ledger::plan(const OpenAlerts& open, const std::vector<Note>&
     const Alert* const alert = open.contains(mark) ? &open.at(mark) : nullptr;
     const bool has_changed = alert != nullptr && alert->severity != told.alert.severity;
     if (alert == nullptr || (has_changed && renew_every_)) post.emplace_back(told.alert).ended = wall;
-    if (alert != nullptr && (has_changed || (repeats && (renew_every_ || !alert->is_fading)))) post.push_back(*alert);
+    if (alert != nullptr && (has_changed || (repeats && (renew_every_ || !alert->is_fading))))
+      post.emplace_back(*alert).started = told.alert.started;
   }
   std::erase_if(waited_rounds_,
                 [&](const auto& one) { return !open.contains(one.first) || told_.contains(one.first); });
@@ -41,6 +42,9 @@ void Ledger::follow(const OpenAlerts& open, const NotesByRank& peers) {
     if (poster && (told.by != rank_ || *poster < rank_ || fails_)) {
       told.by = *poster;
       if (alert != open.end()) told.alert = alert->second;
+      const auto& started_ms = peers.at(*poster)->receivers.at(receiver_).started_ms;
+      if (started_ms.contains(at->first))
+        told.alert.started = WallTime(static_cast<std::int64_t>(started_ms.at(at->first)));
       if (!renew_every_ && planned_at_ - told.at >= kRepeatAfter) told.at = planned_at_;
     } else if (!peers.contains(told.by)) {
       told.by = rank_;
@@ -81,10 +85,17 @@ void Ledger::settle(const std::vector<Alert>& planned, bool has_arrived) {
       told_[alert.mark()] = {alert, rank_, planned_at_};
 }
 
+void Ledger::restore(const Alert& alert, SteadyTime now) {
+  told_.try_emplace(alert.mark(), Told{alert, rank_, now - renew_every_.value_or(Millis(0))});
+}
+
 Note::Posts Ledger::posts() const {
   Note::Posts own{fails_};
-  for (const auto& [mark, told] : told_)
-    if (told.by == rank_) own.alerts.insert(mark);
+  for (const auto& [mark, told] : told_) {
+    if (told.by != rank_) continue;
+    own.alerts.insert(mark);
+    own.started_ms[mark] = static_cast<std::uint64_t>(told.alert.started.count());
+  }
   return own;
 }
 

@@ -21,6 +21,8 @@ class Ledger {
   /// Returns the alerts and ends for this round's post. If there are any, settle() must come before the next call.
   std::vector<Alert> plan(const OpenAlerts& open, const std::vector<Note>& peers, SteadyTime now, WallTime wall);
   void settle(const std::vector<Alert>& planned, bool has_arrived);
+  /// The receiver got this alert before the gateway began. It is inherited, unless its poster is still there.
+  void restore(const Alert& alert, SteadyTime now);
   Note::Posts posts() const;
 
  private:

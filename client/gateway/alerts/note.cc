@@ -34,6 +34,9 @@ std::string encode_note(const Note& note) {
   std::string text = fmt::format("rank {} {}\nopen{}", note.rank.first, note.rank.second, line_of_marks(note.open));
   for (const auto& [receiver, posts] : note.receivers)
     text += fmt::format("receiver {} {:d}{}", receiver, posts.fail, line_of_marks(posts.alerts));
+  for (const auto& [receiver, posts] : note.receivers)
+    for (const auto& [alert, ms] : posts.started_ms)
+      if (text.size() < kMostNoteBytes / 4) text += fmt::format("started {} {} {}\n", receiver, alert, ms);
   return text;
 }
 
@@ -47,6 +50,8 @@ std::optional<Note> decode_note(std::string_view text) {
     if (kind == "rank" && numbers.size() == 2) note = Note{{numbers[0], numbers[1]}};
     if (!note) break;
     if (kind == "open") note->open.insert(numbers.begin(), numbers.end());
+    if (kind == "started" && numbers.size() == 3 && note->receivers.contains(numbers[0]))
+      note->receivers[numbers[0]].started_ms[numbers[1]] = numbers[2];
     if (kind == "receiver" && numbers.size() >= 2)
       note->receivers[numbers[0]] = {numbers[1] != 0, std::set<Mark>(numbers.begin() + 2, numbers.end())};
   }

@@ -3,6 +3,7 @@
 //   rank STARTED_MS RUN
 //   open MARK...
 //   receiver MARK FAILS MARK...       FAILS is 0 or 1. The further marks are the alerts that it has posted there
+//   started RECEIVER MARK MS          when such an alert began
 //
 // Pure. Owner: client/gateway/alerts.
 #pragma once
@@ -20,7 +21,8 @@ using Rank = std::pair<std::uint64_t, std::uint64_t>;
 struct Note {
   struct Posts {
     bool fail = false;
-    std::set<Mark> alerts = {};  ///< this gateway will also post their ends
+    std::set<Mark> alerts = {};                     ///< this gateway will also post their ends
+    std::map<Mark, std::uint64_t> started_ms = {};  ///< release 0.3.0 sends none
     friend bool operator==(const Posts&, const Posts&) = default;
   };
   Rank rank = {};

@@ -22,6 +22,8 @@ class Peers {
   void miss();
   /// The note of a gateway that misses one round still counts.
   std::vector<Note> notes() const;
+  /// All gateways of the set, also those without alerts.
+  std::vector<Instance> registered() const { return set_ ? set_->instances() : std::vector<Instance>(); }
 
  private:
   struct Heard {

@@ -27,24 +27,35 @@ class Tracker {
   Tracker(Millis round, std::set<std::string> muted_codes, SteadyTime now)
       : round_(round), muted_codes_(std::move(muted_codes)), answered_(now) {}
 
-  /// Takes the outcome of one round. `own` has the gateway's problems.
-  void take(const BrokerAnswer& answer, const std::list<Problem>& own, SteadyTime now, WallTime wall);
+  /// Takes the outcome of one round. `of_gateways` has the problems of the whole set.
+  void take(const BrokerAnswer& answer, const std::list<Problem>& of_gateways, SteadyTime now, WallTime wall);
+  /// Opens an alert that was posted before this gateway began.
+  void restore(const Alert& alert);
   void set_cluster_id(std::string id) { cluster_id_ = std::move(id); }
   bool has_cluster_id() const { return !cluster_id_.empty(); }
   OpenAlerts open() const;
 
  private:
+  using Key = std::pair<std::string, std::string>;  ///< code and subject
   struct Entry {
     Alert alert;
-    bool is_of_broker = false;
-    std::int32_t node = 0;  ///< only this node can tell that it has ended; 0: any
-    bool is_seen = false;   ///< in this round
+    bool is_seen = false;  ///< in this round
     bool is_open = false;
+    bool stands_alone = false;  ///< a partial outage must not hide a later whole one
     int sightings = 0, absences = 0;
+    Nanos unknown_for{0};  ///< after restore(), its absence means nothing for so long
+    /// Denials outlast the grant of their right by minutes. They are news only if their text has other users.
+    std::optional<std::string> explained_text;
   };
 
-  void see(Alert alert, bool is_of_broker, std::int32_t node = 0, bool is_planned = false);
+  void see_broker(const BrokerAnswer& answer, SteadyTime now);
+  void see_gateways(const std::list<Problem>& problems);
+  void see(Alert alert, bool is_planned = false);
   void age(const BrokerAnswer& answer);
+  bool may_open(const Entry& entry, SteadyTime now) const;
+  std::vector<const Entry*> entries_about(const std::string& culprit) const;
+  /// The other outages of its culprit.
+  std::vector<const Entry*> kin_of(const Entry& entry) const;
   bool has_cause(const Alert& effect, bool counts_fading) const;
 
   const Millis round_;
@@ -52,7 +63,10 @@ class Tracker {
   std::string cluster_id_;
   SteadyTime answered_;
   SteadyTime led_or_down_{answered_};  ///< the last answer in which all groups had leaders, or a node was down
-  std::map<std::pair<std::string, std::string>, Entry> entries_;  ///< by code and subject
+  bool is_out_ = false;                ///< the cluster, in the last round
+  int regrouping_rounds_ = 0;
+  std::map<Key, Entry> entries_;
+  std::map<std::string, std::vector<Key>> by_culprit_;  ///< at the start of this round
 };
 
 }  // namespace sluice::gateway::alerts

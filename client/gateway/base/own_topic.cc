@@ -27,8 +27,9 @@ void OwnTopic::send(std::string_view key, std::string_view value) {
   constexpr std::size_t kMostEarlyBytes = 4U << 20;
   open();
   if (state_ == State::there) {
-    if (producer_.send(spec_.name,
-                       {.key = key.empty() ? std::nullopt : std::optional(key), .value = value, .partition = 0}))
+    if (producer_.send(spec_.name, {.key = key.empty() ? std::nullopt : std::optional(key),
+                                    .value = value.empty() ? std::nullopt : std::optional(value),
+                                    .partition = 0}))
       return;
   } else if (early_bytes_ < kMostEarlyBytes) {
     early_bytes_ += key.size() + value.size() + sizeof(early_[0]);

@@ -21,7 +21,7 @@ class OwnTopic {
 
   /// Creates the topic before its first record, so that its readers can start.
   void open();
-  /// An empty key means none.
+  /// An empty key or value means none.
   void send(std::string_view key, std::string_view value);
   /// Passes the records from this place to `take`, from now on. After a hole it begins there again.
   void follow(Position from, std::function<void(const Record&)> take);

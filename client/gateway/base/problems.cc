@@ -10,6 +10,7 @@ void ProblemSlot::raise(Problem problem) {
     ++problems_.changes;
     log(problem.is_error ? base::LogLevel::error : base::LogLevel::warn, "{}. {}", problem.text, problem.advice);
   }
+  if (!about_.empty()) problem.about = about_;
   **place_ = std::move(problem);
 }
 

@@ -20,7 +20,8 @@ struct Problems {
 
 class ProblemSlot {
  public:
-  explicit ProblemSlot(Problems& problems) : problems_(problems) {}
+  /// `about` becomes Problem::about.
+  explicit ProblemSlot(Problems& problems, std::string about = {}) : problems_(problems), about_(std::move(about)) {}
   ProblemSlot(const ProblemSlot&) = delete;
   ProblemSlot& operator=(const ProblemSlot&) = delete;
   ~ProblemSlot() { remove(); }
@@ -36,6 +37,7 @@ class ProblemSlot {
   void remove();
 
   Problems& problems_;
+  const std::string about_;
   std::optional<std::list<Problem>::iterator> place_;
 };
 

@@ -13,11 +13,19 @@
 namespace sluice::gateway {
 
 inline constexpr std::int64_t kFiguresEveryMs = 5'000, kUnansweredAfterMs = 5'000;
+inline constexpr const char* kRouteFailing = "route_failing";
 
 struct Problem {
   std::string code = {};
   std::string text = {}, advice = {};  ///< alerts tell problems apart by the text before its first ": "
   bool is_error = true;                ///< false: a warning
+  /// The service, topic or queue whose fault stops a route or a webhook. Problems about the same one share an alert.
+  std::string about = {};
+
+  /// It tells the problems of one code apart in alerts and metrics.
+  std::string subject() const {
+    return code == kRouteFailing ? about : code.starts_with("too_") ? "" : text.substr(0, text.find(": "));
+  }
   friend bool operator==(const Problem&, const Problem&) = default;
 };
 

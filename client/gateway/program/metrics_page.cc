@@ -74,6 +74,12 @@ std::string metrics_page(const Figures& figures, const alerts::Counts& alerts) {
   std::map<std::string, int> problems;
   for (const Problem& problem : figures.problems) ++problems[problem.code];
   for (const auto& [code, count] : problems) add("problems", "Present problems.", count, {{"code", code}});
+  std::map<std::pair<std::string, std::string>, bool> is_error_by_subject;
+  for (const Problem& problem : figures.problems)
+    is_error_by_subject[{problem.code, problem.about.empty() ? problem.subject() : problem.about}] |= problem.is_error;
+  for (const auto& [key, is_error] : is_error_by_subject)
+    add("problem", "1 for each present problem.", 1,
+        {{"code", key.first}, {"subject", key.second}, {"severity", is_error ? "error" : "warning"}});
   return prometheus::TextSerializer().Serialize(families);
 }
 

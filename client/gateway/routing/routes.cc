@@ -55,6 +55,14 @@ void Routes::report(Entry& entry, const std::string& name, std::string_view flaw
                            context_.options.names.flag()});
 }
 
+std::map<std::string, Results> Routes::collect_results() const {
+  std::map<std::string, Results> all;
+  for (const auto& [name, entry] : entries_)
+    if (entry.route)
+      if (Results some = entry.route->counts->sorter.collect(); !some.empty()) all.emplace(name, std::move(some));
+  return all;
+}
+
 std::map<std::string, RouteFigures> Routes::figures() const {
   std::map<std::string, RouteFigures> all;
   for (const auto& [name, entry] : entries_)

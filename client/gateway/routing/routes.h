@@ -24,6 +24,10 @@ class Routes {
   const RouteTable& table() const { return table_; }
   /// Of the routes that had calls.
   std::map<std::string, RouteFigures> figures() const;
+  /// Of the routes that had calls since the last time.
+  std::map<std::string, Results> collect_results() const;
+  bool empty() const { return entries_.empty(); }
+  RoutePtr find(const std::string& name) const { return entries_.contains(name) ? entries_.at(name).route : nullptr; }
 
  private:
   struct Entry {

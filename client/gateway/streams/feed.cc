@@ -6,7 +6,7 @@ Feed::Feed(const Context& context, std::string topic, const std::size_t& most_by
     : context_(context),
       topic_(std::move(topic)),
       most_bytes_(most_bytes),
-      problem_(context.problems),
+      problem_(context.problems, topic_),
       next_survey_(context.clock, [this] { survey(); }),
       next_turn_(context.clock, [this] { give_turns(); }),
       is_sound_(context.clock, [this] { problem_.clear(); }) {

@@ -1,6 +1,7 @@
 #include "client/gateway/targets/backend.h"
 
 #include "client/gateway/definitions/grpc_only.h"
+#include "protocol/base/words.h"
 
 namespace sluice::gateway {
 
@@ -8,13 +9,12 @@ Backend::Backend(const Context& context, std::weak_ptr<MeshIdentity>& identity, 
     : context_(context),
       name_(std::move(name)),
       shared_identity_(identity),
-      following_(context.problems),
-      calling_(context.problems),
-      lacking_(context.problems),
-      speaking_(context.problems),
+      following_(context.problems, lower_cased(name_)),
+      calling_(context.problems, lower_cased(name_)),
+      lacking_(context.problems, lower_cased(name_)),
+      speaking_(context.problems, lower_cased(name_)),
       next_look_(context.clock, [this] { look(); }),
-      calls_work_(context.clock, [this] { calling_.clear(); }),
-      nobody_asks_(context.clock, [this] { lacking_.clear(); }) {
+      calls_work_(context.clock, [this] { calling_.clear(); }) {
   follow();
   look();
 }
@@ -98,7 +98,6 @@ void Backend::report_no_instance(const Error& why) {
        in_mesh_.empty() && !identity_
            ? "Start the service. This lists its instances: sluice service list"
            : "Start the service, or make its instances fit its policy. This shows both: sluice mesh status"});
-  nobody_asks_.set(3 * kAskAgainAfter);
 }
 
 void Backend::report(Problem problem) {

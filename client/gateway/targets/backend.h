@@ -27,7 +27,7 @@ class Backend {
   const std::shared_ptr<MeshIdentity>& identity();
   /// A call has found an instance that the gateway must not call. The problem lasts for some seconds.
   void report(Problem problem);
-  /// The same for a call that has found none. That problem also ends as soon as there is one.
+  /// A call has found none. That problem lasts until there is one.
   void report_no_instance(const Error& why);
 
   std::size_t calls_under_way = 0;
@@ -49,7 +49,7 @@ class Backend {
   std::map<std::string, Endpoint> grpc_only_;  ///< those among them that are up with `--mesh grpc`
   bool is_ready_ = false;
   ProblemSlot following_, calling_, lacking_, speaking_;
-  Deadline next_look_, calls_work_, nobody_asks_;
+  Deadline next_look_, calls_work_;
   Lifetime life_;
 };
 

@@ -27,8 +27,9 @@ Refusal refusal_of_publish(ErrorCode code) {
 }
 
 struct PublishTarget final : Target {
-  PublishTarget(Targets& of, const std::string& name)
-      : targets(of), what("the route " + name + " can't publish"), problem(of.context.problems) {}
+  PublishTarget(Targets& of, const std::string& name, const Route& route)
+      : targets(of), what("the route " + name + " can't publish"), problem(of.context.problems, culprit_of(route)) {}
+  void note_repair() override { problem.clear(); }
   void serve(Visit& visit) override;
 
   /// A producer takes a place at the broker, so its first record makes it.
@@ -94,8 +95,8 @@ void PublishTarget::serve(Visit& visit) {
 
 }  // namespace
 
-std::unique_ptr<Target> make_publish_target(Targets& targets, const std::string& name) {
-  return std::make_unique<PublishTarget>(targets, name);
+std::unique_ptr<Target> make_publish_target(Targets& targets, const std::string& name, const Route& route) {
+  return std::make_unique<PublishTarget>(targets, name, route);
 }
 
 }  // namespace sluice::gateway

@@ -52,7 +52,8 @@ struct RequestTarget final : Target {
       : targets(of),
         what("the route " + name + " can't send requests"),
         calls(of.subjects.get(route.request, of.context.options.bounds.calls_of_a_service)),
-        problem(of.context.problems) {}
+        problem(of.context.problems, culprit_of(route)) {}
+  void note_repair() override { problem.clear(); }
   void serve(Visit& visit) override;
 
   Targets& targets;

@@ -283,6 +283,7 @@ class ServiceTarget final : public Target {
       : targets_(targets),
         backend_(targets.backends.get(lower_cased(route.service), targets.context, targets.identity, route.service)) {}
 
+  bool has_instance() const override { return backend_->is_ready() && backend_->pick({}, {}).ok(); }
   void serve(Visit& visit) override {
     if (backend_->calls_under_way >= targets_.context.options.bounds.calls_of_a_service)
       return visit.refuse(refusals::kOverloaded, "the service has as many calls under way as it may");

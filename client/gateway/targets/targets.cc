@@ -31,7 +31,7 @@ Targets::Targets(const Context& of)
 std::unique_ptr<Target> Targets::make(const std::string& name, const Route& route) {
   if (!route.service.empty()) return make_service_target(*this, route);
   if (!route.request.empty()) return make_request_target(*this, name, route);
-  if (!route.publish.empty()) return make_publish_target(*this, name);
+  if (!route.publish.empty()) return make_publish_target(*this, name, route);
   return std::make_unique<CheckTarget>();
 }
 

@@ -27,7 +27,7 @@ struct Targets {
 
 std::unique_ptr<Target> make_service_target(Targets& targets, const Route& route);
 std::unique_ptr<Target> make_request_target(Targets& targets, const std::string& name, const Route& route);
-std::unique_ptr<Target> make_publish_target(Targets& targets, const std::string& name);
+std::unique_ptr<Target> make_publish_target(Targets& targets, const std::string& name, const Route& route);
 
 /// The request's path and query for the target. With --strip it lacks the route's own path.
 std::string target_of(const Visit& visit);

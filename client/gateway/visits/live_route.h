@@ -7,6 +7,7 @@
 
 #include "client/gateway/metering/allowances.h"
 #include "client/gateway/visits/route_counts.h"
+#include "protocol/base/words.h"
 #include "protocol/gateway/key_template.h"
 #include "protocol/gateway/route.h"
 
@@ -20,7 +21,16 @@ class Target {
   virtual ~Target() = default;
   /// The caller has passed all checks.
   virtual void serve(Visit& visit) = 0;
+  /// Whether it is a service, and a call would find an instance.
+  virtual bool has_instance() const { return false; }
+  /// Calls succeed again, perhaps only at another gateway.
+  virtual void note_repair() {}
 };
+
+/// Returns Problem::about for the route's target. A subject belongs to the service that its first word names.
+inline std::string culprit_of(const Route& route) {
+  return lower_cased(route.service + route.request.substr(0, route.request.find('.'))) + route.publish + route.stream;
+}
 
 struct LiveRoute {
   const std::string name;

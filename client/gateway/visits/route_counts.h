@@ -6,6 +6,7 @@
 #include <string>
 
 #include "client/gateway/definitions/figures.h"
+#include "client/gateway/visits/call_sorter.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/histogram.h"
 
@@ -20,6 +21,7 @@ class RouteCounts {
   RouteFigures figures(SteadyTime now);
 
   std::uint64_t streams = 0;
+  CallSorter sorter;
 
  private:
   struct Minute {

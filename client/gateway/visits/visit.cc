@@ -48,6 +48,7 @@ void Visit::count(int status) {
   if (std::exchange(is_counted_, true)) return;
   const SteadyTime now = desk.context.clock.steady();
   (route ? *route->counts : desk.without_route).count(status, reason_, caller_name(), now - began_, now);
+  if (route) route->counts->sorter.take({request(), caller_name(), status, reason_, waited_for_target(now)}, now);
   if (!tally) return;
   if (status < 500 && !reason_.empty() && !has_reached_target)
     return desk.meter.end(*std::exchange(tally, nullptr), Meter::Outcome::refused);
@@ -55,7 +56,18 @@ void Visit::count(int status) {
   tally->usage.bytes_in += bytes_in_;
 }
 
+Nanos Visit::waited_for_target(SteadyTime now) const {
+  const bool is_asked = has_reached_target || !instance.empty();
+  return is_asked && request().length == bytes_in_ ? now - last_input_ : Nanos(0);
+}
+
+void Visit::note_if_overdue() {
+  if (route && !is_counted_ && !is_overdue_)
+    is_overdue_ = route->counts->sorter.take_if_overdue(waited_for_target(desk.context.clock.steady()));
+}
+
 void Visit::count_input(std::size_t bytes) {
+  if (!is_counted_) last_input_ = desk.context.clock.steady();
   bytes_in_ += bytes;
   if (tally && is_counted_) tally->usage.bytes_in += bytes;
 }
@@ -93,6 +105,8 @@ bool Visit::note_refusal(int status, std::string_view reason, std::string detail
   count(status);
   if (!is_answered()) return true;
   route->counts->count_error(status_ < 500 && status >= 500, reason_);
+  // Each restart of a service cuts off its streams and tunnels.
+  if (status_ < 500 && status >= 500 && !end_) route->counts->sorter.take_failure(std::string(reason_));
   exchange.abort();
   return false;
 }

@@ -69,6 +69,8 @@ class Visit final : public web::Task, public RosterEntry {
   void refuse_with(WholeAnswer whole, std::string_view reason, std::string detail);
   /// The target has got these bytes of the body.
   void count_input(std::size_t bytes);
+  /// A call that waits far longer than usual counts against its route at once, because its deadline may be far away.
+  void note_if_overdue();
 
   /// The answer has no foreseeable end. `end` runs in a turn of its own when it must end.
   void last_until(UniqueFunction<void(Ending)> end);
@@ -96,13 +98,16 @@ class Visit final : public web::Task, public RosterEntry {
  private:
   void count_output(std::size_t bytes);
   void count(int status);
+  /// It is 0 unless the target is known to have the whole request, so a slow upload is no hang.
+  Nanos waited_for_target(SteadyTime now) const;
   /// Returns false if the answer has begun, and cuts that off.
   bool note_refusal(int status, std::string_view reason, std::string detail);
   void plan_end();
 
   const SteadyTime began_;
+  SteadyTime last_input_ = began_;
   int status_ = 0;
-  bool is_counted_ = false;
+  bool is_overdue_ = false, is_counted_ = false;
   std::string_view reason_;
   std::string detail_;
   std::uint64_t bytes_in_ = 0, bytes_out_ = 0;

@@ -16,9 +16,8 @@ Sender::Sender(const Context& context, Outlet& outlet, std::string name)
       outlet_(outlet),
       name_(std::move(name)),
       queue_(context.options.names.queue_of(name_)),
-      problem_(context.problems),
-      refused_address_(context.problems),
-      failing_(context.problems),
+      problem_(context.problems, queue_),
+      refused_address_(context.problems, queue_),
       next_start_(context.clock, [this] { start(); }),
       next_clearance_(context.clock, [this] { begin_clearance(); }),
       next_places_(context.clock, [this] { set_places(); }) {}
@@ -33,7 +32,6 @@ void Sender::define(std::string_view value) {
   pace_ = {};
   figures_.last_error.clear();
   refused_address_.clear();
-  failing_.clear();
   if (!given)
     return problem_.raise({"bad_webhook",
                            fmt::format("the webhook {} sends nothing: {}", quote(name_), given.error().message),
@@ -157,8 +155,6 @@ void Sender::on_cleared(const Result<Cleared>& cleared) {
   if (topic_id_.empty()) topic_id_ = cleared->topic_id;
   if (topic_id_ != cleared->topic_id) return start_later({ErrorCode::conflict});
   problem_.clear();
-  // No job has failed here for a while. Other gateways may have delivered the rest.
-  if (context_.clock.steady() > pace_.pause_ends() + kIdleClearanceEvery) failing_.clear();
   set_places();
   for (auto& post : std::exchange(clearing_, {})) {
     if (!is_selected(post->record())) {
@@ -190,7 +186,6 @@ void Sender::on_tried(const Attempt& attempt) {
          "Give it a public URL with https. For a receiver of your own, start each gateway with --webhook-allow CIDR"});
   else
     refused_address_.clear();
-  if (attempt.kind != Kind::failed) failing_.clear();
   if (attempt.kind == Kind::delivered) {
     ++figures_.delivered;
     pace_.note_success();
@@ -198,10 +193,6 @@ void Sender::on_tried(const Attempt& attempt) {
   }
   ++figures_.failed;
   pace_.note_failure(context_.clock.steady());
-  if (attempt.kind == Kind::failed && pace_.places(context_.clock.steady()) <= 1)
-    failing_.raise({"webhook_failing",
-                    fmt::format("the webhook {} fails again and again: {}", quote(name_), attempt.error),
-                    "Check its receiver. The jobs wait, and the gateway tries one at a time", false});
   attempt.kind == Kind::gone ? rest() : set_places();
   if (places_ == 0) give_back();
 }

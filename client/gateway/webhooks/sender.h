@@ -63,7 +63,7 @@ class Sender {
   SteadyTime rest_ends_{0};
   bool drains_ = false;
   WebhookFigures figures_;
-  ProblemSlot problem_, refused_address_, failing_;
+  ProblemSlot problem_, refused_address_;
   Deadline next_start_, next_clearance_, next_places_;
   Lifetime worker_life_;
 };

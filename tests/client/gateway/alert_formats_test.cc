@@ -40,6 +40,12 @@ TEST(AlertFormats, AlertmanagerGetsFourMinutesAndNoEndBeforeTheStart) {
                   .ends_with(R"("startsAt":"1970-01-01T00:00:01.000Z","endsAt":"1970-01-01T00:00:01.000Z"}])"));
 }
 
+TEST(AlertFormats, AnEndDoesNotReadLikeTheAlert) {
+  const Alert alert{.text = "node 3 is down", .ended = WallTime(1)};
+  for (const Format format : {Format::json, Format::alertmanager})
+    EXPECT_NE(body_of(format, {alert}, "m", {}).find("this has ended. It was: node 3"), std::string::npos);
+}
+
 TEST(AlertReceivers, CompleteAlertmanagersPathAndTakeALogin) {
   Settings settings;
   for (const char* value :

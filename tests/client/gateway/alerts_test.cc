@@ -49,12 +49,13 @@ class Alerts : public ::testing::Test {
   }
 
   ProblemReport report;
+  Alert last_posted;
 
  private:
   std::string turn_of(Watcher& one) {
     if (!one.runs) return {};
     one.tracker.take(one.sees_broker ? BrokerAnswer(report) : BrokerAnswer(Error{ErrorCode::timed_out, ""}), one.own,
-                     now_, {});
+                     now_, std::chrono::duration_cast<WallTime>(now_));
     std::vector<Note> notes;
     for (const Watcher& other : watchers_) {
       if (&other == &one || !other.runs || !other.sees_broker || !one.sees_broker) continue;
@@ -64,6 +65,7 @@ class Alerts : public ::testing::Test {
     }
     const std::vector<Alert> planned = one.ledger.plan(one.tracker.open(), notes, now_, {});
     if (!planned.empty()) one.ledger.settle(planned, one.posts_arrive);
+    if (!planned.empty()) last_posted = planned.back();
     std::multiset<std::string> words;
     for (const Alert& alert : planned) words.insert((alert.ended ? " -" : " +") + alert.code + "/" + alert.subject);
     std::string post;
@@ -98,12 +100,71 @@ TEST_F(Alerts, MissingFiguresEndNone) {
   one.sees_broker = false;
   EXPECT_EQ(rounds(20, {}), "");
   one.sees_broker = true;
-  report.complete = false;
+  report = {.complete = false, .missing_nodes = {2}};
   EXPECT_EQ(rounds(20), "");
   report = {.missing_nodes = {2}};
   EXPECT_EQ(rounds(20), "5a -group_stuck/billing;");
   report = {};
   EXPECT_EQ(rounds(20), "5a -disk_full/2;");
+}
+
+TEST_F(Alerts, AListWithGapsEndsThoseThatItCovers) {
+  start({"more_problems"});
+  rounds(2, {stuck_group(), full_disk(), {"nodes_down", "3"}, {"service_without_instances", "orders"}});
+  report.complete = false;
+  EXPECT_EQ(rounds(20, {{"more_problems"}}), "");
+  EXPECT_EQ(rounds(20, {}), "5a -disk_full/2 -nodes_down/3 -service_without_instances/orders;");
+}
+
+Problem failing_route(const std::string& name = "a") {
+  return {kRouteFailing, name + " fails: 500", "", true, "billing"};
+}
+
+TEST_F(Alerts, AllOutagesOfAServiceShareOneThatLastsUntilTheLastIsOver) {
+  Watcher& one = start();
+  one.own = {failing_route(), {"no_instance", "x", "", true, "billing"}};
+  EXPECT_EQ(rounds(9, {{"service_without_instances", "billing"}, stuck_group()}),
+            "2a +service_without_instances/billing;");
+  EXPECT_EQ(rounds(9, {{"service_crash_loop", "billing"}}), "");
+  one.own = {failing_route()};
+  EXPECT_EQ(rounds(99, {}), "");
+  one.own = {};
+  EXPECT_EQ(rounds(9), "5a -service_without_instances/billing;");
+}
+
+TEST_F(Alerts, TheCrashLoopOfOneInstanceHidesNoLaterOutage) {
+  Watcher& one = start();
+  rounds(2, {{"service_crash_loop", "billing"}});
+  one.own = {failing_route("a"), failing_route("b"), failing_route("a")};
+  EXPECT_EQ(rounds(9), "2a +gateway_route_failing/billing;");
+  EXPECT_EQ(last_posted.text, "a fails: 500; b fails: 500");
+}
+
+TEST_F(Alerts, TheDenialsOfAGatewayAreNoNewsAfterItHasGotItsRight) {
+  Watcher& one = start();
+  one.own = {{"missing_right", "x"}};
+  rounds(2, {{"clients_denied", "", "notice", "front"}});
+  one.own = {};
+  EXPECT_EQ(rounds(20), "5a -gateway_missing_right/x;");
+  EXPECT_EQ(rounds(1, {{"clients_denied", "", "notice", "front and 1 more"}}), "1a +clients_denied/;");
+}
+
+TEST_F(Alerts, AGroupHasTwoMinutesToFormAgainAfterAnOutage) {
+  Watcher& one = start({"broker_unreachable"});
+  one.sees_broker = false;
+  rounds(2);
+  one.sees_broker = true;
+  EXPECT_EQ(rounds(20, {stuck_group()}), "9a +group_stuck/billing;");
+}
+
+TEST_F(Alerts, ARestartedGatewayPostsOnlyTheEnds) {
+  Watcher& one = start();
+  for (const Alert& alert : {Alert{"group_stuck", "billing"}, Alert{"disk_full", "2"}, Alert{"gateway_silent", "x"}}) {
+    one.tracker.restore(alert);
+    one.ledger.restore(alert, {});
+  }
+  EXPECT_EQ(rounds(20, {stuck_group()}), "5a -disk_full/2;8a -gateway_silent/x;");
+  EXPECT_EQ(rounds(20, {}), "5a -group_stuck/billing;");
 }
 
 TEST_F(Alerts, AStoppedRaftGroupHidesOtherProblemsOnlyWhileNodesAreDown) {
@@ -192,6 +253,7 @@ TEST_F(Alerts, AnHeirPostsOnlyTheEnd) {
   first.runs = false;
   EXPECT_EQ(rounds(9), "");
   EXPECT_EQ(rounds(20, {}), "5c -disk_full/2;");
+  EXPECT_EQ(last_posted.started, 2 * kUsualRound);
 }
 
 TEST_F(Alerts, AGatewayWhosePostsFailStepsBack) {
