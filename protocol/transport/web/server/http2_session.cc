@@ -21,6 +21,7 @@ class Http2Session final : public Session {
     nghttp2_option_set_no_auto_window_update(options, 1);
     nghttp2_option_set_no_http_messaging(options, connection.is_local_grpc() ? 1 : 0);
     nghttp2_option_set_max_send_header_block_length(options, 1U << 20);
+    nghttp2_option_set_stream_reset_rate_limit(options, UINT32_MAX, UINT32_MAX);  // end_stream() has the limit
     CHECK(nghttp2_session_server_new2(&link_.session, callbacks().get(), this, options) == 0);
     nghttp2_option_del(options);
     const nghttp2_settings_entry settings[] = {{NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS, kMostStreams},

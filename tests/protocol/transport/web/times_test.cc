@@ -131,6 +131,28 @@ TEST_F(ServerTimes, ARefusedUploadIsResetWhenItPausesOrAfterTenSeconds) {
   EXPECT_FALSE(sending.is_closed);
 }
 
+TEST_F(ServerTimes, AClientMayCancelAHundredStreamsASecond) {
+  using namespace std::string_literals;
+  const RawEnd& fickle = client("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0"s);
+  int stream = 1;
+  const auto cancel = [&](int each_second) {
+    for (int tenth = 0; tenth < 200 && !fickle.is_closed; ++tenth, pass(100ms)) {
+      std::string frames;
+      for (int nth = 0; nth < each_second / 10; ++nth, stream += 2) {
+        const std::string id{'\0', '\0', static_cast<char>(stream >> 8), static_cast<char>(stream)};
+        frames.append("\0\0\6\1\4"s).append(id).append("\x83\x86\x84\1\1h");
+        frames.append("\0\0\4\3\0"s).append(id).append("\0\0\0\10"s);
+      }
+      fickle.say(frames);
+    }
+  };
+  cancel(100);
+  EXPECT_FALSE(fickle.is_closed);
+  cancel(200);
+  EXPECT_TRUE(fickle.is_closed);
+  EXPECT_TRUE(fickle.heard.ends_with("\0\0\0\13"s));  // ENHANCE_YOUR_CALM
+}
+
 TEST_F(ServerTimes, WindingDownAnswersARequestThatIsOnItsWay) {
   constexpr std::string_view kRequest = "GET / HTTP/1.1\r\nHost: h\r\n\r\n";
   const RawEnd &late = client(kRequest), &idle = client(kRequest);
