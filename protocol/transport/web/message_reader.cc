@@ -52,6 +52,9 @@ struct MessageReader::Parser {
     char last = '\n';  ///< of the bytes outside the body's data
     std::size_t lines = 0;
     std::size_t framing_bytes = 0;  ///< of the head, or since the last data
+    // Only an answer in chunks has these.
+    bool has_chunks = false, is_after_size = false;
+    std::uint64_t until_size_line = 0;  ///< bytes
   };
 
   explicit Parser(Options given) : options(given) {}
@@ -72,6 +75,28 @@ struct MessageReader::Parser {
     else
       refuse(code == HPE_INVALID_VERSION ? Errc::unsupported : Errc::malformed, llhttp_get_error_reason(&state));
     return bytes.begin();
+  }
+
+  /// Some servers pad the size of a chunk with spaces, which llhttp refuses. So it gets only the size of such a line.
+  const char* execute_chunks(std::string_view bytes) {
+    while (!bytes.empty() && !error && !now.is_complete) {
+      std::size_t size = std::min<std::uint64_t>(now.until_size_line, bytes.size());
+      now.until_size_line -= size;
+      if (size == 0) {
+        size = bytes[0] == '\n' ? 1 : bytes.find_first_of(" \t;\n");
+        now.is_after_size = (now.is_after_size || size == 0) && bytes[0] != '\r';
+      }
+      if (now.is_after_size)
+        bytes.remove_prefix(std::min(bytes.find('\r'), bytes.size()));
+      else
+        bytes = {execute(bytes.substr(0, size)), bytes.end()};
+    }
+    return bytes.begin();
+  }
+  int begin_chunk() {
+    const std::uint64_t size = state.content_length;
+    now.until_size_line = size == 0 || size > UINT64_MAX - 2 ? UINT64_MAX : size + 2;
+    return 0;
   }
 
   /// `part` is a line of the head, or a part of one. The first line does not wait for its end, so junk is refused at once.
@@ -165,6 +190,7 @@ struct MessageReader::Parser {
     const bool is_chunked = (state.flags & F_CHUNKED) != 0, has_length = (state.flags & F_CONTENT_LENGTH) != 0;
     if (const auto coded = check_transfer_coding(head, is_chunked); !coded)
       return refuse(coded.error().code, coded.error().message);
+    now.has_chunks = is_chunked && options.answers;
     head.length = is_chunked || (options.answers && !has_length) ? Length() : state.content_length;
     head.keep_alive = llhttp_should_keep_alive(&state) != 0;
     return 0;
@@ -206,6 +232,7 @@ struct MessageReader::Parser {
     settings.on_header_field = on_data<&Parser::take_name>;
     settings.on_header_value = on_data<&Parser::take_value>;
     settings.on_headers_complete = on_step<&Parser::end_head>;
+    settings.on_chunk_header = on_step<&Parser::begin_chunk>;
     settings.on_body = on_data<&Parser::take_body>;
     settings.on_message_complete = on_step<&Parser::end_message>;
     return settings;
@@ -250,7 +277,7 @@ Result<std::string_view> MessageReader::read_body(std::string_view& bytes) {
   parser.joined.clear();
   if (!parser.now.is_complete) {
     parser.unchecked = bytes.begin();
-    bytes = {parser.execute(bytes), bytes.end()};
+    bytes = {parser.now.has_chunks ? parser.execute_chunks(bytes) : parser.execute(bytes), bytes.end()};
     parser.check_framing(bytes.begin());
   }
   if (parser.error) return fail(*parser.error);

@@ -69,6 +69,16 @@ TEST(MessageReader, AnAnswerMayRepeatItsFraming) {
   EXPECT_EQ(answer("Content-Length: 1", "Content-Length: 5"), "refused");
 }
 
+TEST(MessageReader, OnlyAnAnswerMayPadTheSizeOfAChunk) {
+  const std::string head = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n",
+                    body = "5   \r\n1 ;\r\n\r\n1\t; a=\"b c\"\r\n \r\n1\r\nz\r\n0 \r\nA: b c\r\n\r\n";
+  EXPECT_EQ(messages_in(head + body + head + "0\r\n\r\n", {.answers = true}), "200=1 ;\r\n z;200=;");
+  for (const char* line : {" 1\r\n", "1 \n\r\n", "1\r \r\n", "0 1\r\n"})
+    EXPECT_EQ(messages_in(head + line + "a\r\n0\r\n\r\n", {.answers = true}), "refused") << line;
+  EXPECT_EQ(messages_in(head + "1" + std::string(200, ' '), {.answers = true, .most_head_bytes = 100}), "refused");
+  EXPECT_EQ(messages_in("PUT / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n" + body), "refused");
+}
+
 TEST(MessageReader, BoundsTrailersAndExtensions) {
   const std::string chunked = "PUT / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n", many(200, 'x');
   EXPECT_EQ(messages_in(chunked + "1;" + many, {.most_head_bytes = 100}), "refused");
