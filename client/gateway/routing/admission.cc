@@ -25,7 +25,14 @@ web::Fields retry_after(Nanos wait) {
   return {{"Retry-After", std::to_string(std::chrono::ceil<std::chrono::seconds>(wait).count())}};
 }
 
-bool turn_away(Visit& visit, const Refusal& refusal, std::string detail = {}, web::Fields fields = {}) {
+bool turn_away(Visit& visit, Refusal refusal, std::string detail = {}, web::Fields fields = {}) {
+  // Passing it on would let anybody reach a service that ignores the method.
+  if ((refusal.status == 401 || refusal.status == 405) && preflight_method(visit.request()) &&
+      visit.route->given.origins.empty()) {
+    refusal.detail = "This route answers a preflight (CORS) only if its --origin lists the page. Tell its operator.";
+    detail = "a preflight needs: sluice gateway route set " + visit.route->name + " --origin URL" +
+             visit.desk.context.options.names.flag();
+  }
   visit.refuse(refusal, std::move(detail), std::move(fields));
   return false;
 }
@@ -98,7 +105,7 @@ bool Admission::find_route(Visit& visit) const {
 }
 
 bool Admission::check_caller(Visit& visit, bool has_waited) {
-  auto caller = identify(visit);
+  auto caller = identify(visit, visit.route->given);
   const bool lacks_key = !caller && caller.error().check.kind == broker::CredentialRefusal::Kind::unknown_key;
   if (lacks_key) ask_for_keys(caller.error().check.issuer);
   if (visit.route->given.is_public) {

@@ -21,23 +21,28 @@ std::string_view cookie_of(const web::Head& request, std::string_view name) {
 }
 
 /// Browsers add cookies and certificates to the requests of any page. So only a listed page may use one to change something.
-bool is_safe_from_pages(const Visit& visit) {
-  const web::Head& request = visit.request();
+bool is_safe_from_pages(const web::Head& request, const Route& route) {
   const auto only_reads = [](std::string_view method) { return method == "GET" || method == "HEAD"; };
   // A proxy that asks a route with --check names the caller's method, and passes on the key of a WebSocket.
-  return has_listed_origin(visit.route->given, request) ||
+  return has_listed_origin(route, request) ||
          (only_reads(request.method) && only_reads(request.fields.get("x-forwarded-method").value_or("GET")) &&
           !request.fields.lists("upgrade", "websocket") && !request.fields.get("sec-websocket-key"));
 }
 
+/// A page can add no header to a WebSocket or an EventSource.
+bool takes_token_in_url(const web::Head& request, const Route& route) {
+  return !route.stream.empty() || (!route.service.empty() && !request.query().empty() &&
+                                   (asks_for_websocket(request) || asks_for_events(request)));
+}
+
 }  // namespace
 
-tl::expected<CallerPtr, Unidentified> identify(const Visit& visit) {
+tl::expected<CallerPtr, Unidentified> identify(const Visit& visit, const Route& route) {
   using Form = Credential::Form;
   const web::Head& request = visit.request();
-  const Route& route = visit.route->given;
   const web::Peer& peer = visit.exchange.peer();
-  const std::string parameter = route.stream.empty() ? std::string() : sole_parameter(request, "access_token");
+  const std::string parameter =
+      takes_token_in_url(request, route) ? sole_parameter(request, "access_token") : std::string();
   // A proxy's own certificate says nothing about its callers.
   const std::string certificates = peer.certificates.empty() || visit.remote.address != peer.address
                                        ? std::string()
@@ -54,7 +59,8 @@ tl::expected<CallerPtr, Unidentified> identify(const Visit& visit) {
       return tl::unexpected(Unidentified{refusals::kTlsRequired,
                                          "a credential came without TLS. A proxy in front needs --trust-proxy, and "
                                          "must send X-Forwarded-Proto: https"});
-    if ((shown == &in_cookie || (shown == &by_tls && request.fields.get("origin"))) && !is_safe_from_pages(visit))
+    if ((shown == &in_cookie || (shown == &by_tls && request.fields.get("origin"))) &&
+        !is_safe_from_pages(request, route))
       return tl::unexpected(Unidentified{refusals::kWrongOrigin,
                                          "a cookie or a certificate came from a page that --origin does not list"});
     if ((shown == &in_query || shown == &in_cookie) && !sasl::looks_like_token(shown->text)) {

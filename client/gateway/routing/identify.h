@@ -17,7 +17,7 @@ struct Unidentified {
 };
 
 /// Tries the request's credentials in turn: Authorization, X-Api-Key, `access_token`, the cookie and the certificate.
-tl::expected<CallerPtr, Unidentified> identify(const Visit& visit);
+tl::expected<CallerPtr, Unidentified> identify(const Visit& visit, const Route& route);
 /// Returns the reason why the route does not admit the caller; empty: it does.
 std::string objection_to(const Caller& caller, const LiveRoute& route);
 /// Fills the route's template; nullopt: the value is missing.
