@@ -6,6 +6,8 @@ namespace sluice::gateway {
 namespace {
 
 constexpr Nanos kBeatEvery = std::chrono::seconds(15);
+/// A leader that is cut off has stepped down by then, also with an election timeout that has grown.
+constexpr Nanos kSecondLookAfter = std::chrono::seconds(3);
 constexpr Millis kUsualReplay = std::chrono::hours(1);
 
 bool is_anywhere_before(const Offsets& position, const Offsets& other) {
@@ -33,7 +35,8 @@ EventStream::EventStream(Visit& visit, Feed& feed, CatchUpQueue& queue)
       key_(visit.key.value_or("")),
       waiting_(feed.waiting_for(key_)),
       epoch_(feed.epoch()),
-      next_beat_(visit.desk.context.clock, [this] { beat(); }) {}
+      next_beat_(visit.desk.context.clock, [this] { beat(); }),
+      second_look_(visit.desk.context.clock, [this] { advance(); }) {}
 
 void EventStream::start(std::string_view id, Millis since) {
   if (auto given = StreamPosition::parse(id)) {
@@ -65,7 +68,7 @@ void EventStream::wake() {
 void EventStream::advance() {
   wake();
   unlink();
-  while (!is_stopped_ && !visit_.is_revoked()) {
+  while (!is_stopped_ && !visit_.is_revoked() && !second_look_.is_set()) {
     if (visit_.exchange.is_full()) return visit_.exchange.when_drained([this] { advance(); });
     if (feed_.ring() == nullptr) {
       catch_up_.reset();
@@ -96,7 +99,7 @@ void EventStream::check_position() {
     is_checked_ = false;
     catch_up_.reset();
   }
-  if (is_checked_ || since_ || !gap_.empty()) return;
+  if (is_checked_ || since_ || doubted_ || !gap_.empty()) return;
   const Ring& ring = *feed_.ring();
   Offsets& offsets = position_.offsets;
   if (position_.topic_id != feed_.bounds().id) {
@@ -134,6 +137,15 @@ void EventStream::on_bounds(const TopicBounds& bounds) {
   if (feed_.ring() != nullptr && bounds.id != feed_.bounds().id) feed_.restart({ErrorCode::offset_out_of_range});
   if (std::exchange(since_, std::nullopt)) position_ = {bounds.id, bounds.at_time};
   gap_ = gap_at(position_, bounds, feed_.ring());
+  if (gap_ == "beyond_end" && !doubted_) {
+    doubted_ = bounds.leaders;
+    gap_ = {};
+    is_checked_ = false;
+    second_look_.set(kSecondLookAfter);
+    return catch_up_.reset();
+  }
+  // Leaders that have stayed were right, even if new records have reached the position since.
+  if (std::exchange(doubted_, std::nullopt) == bounds.leaders && gap_.empty()) gap_ = "beyond_end";
   if (!is_told_ && is_anywhere_before(position_.offsets, bounds.at_time)) replay_start_ = bounds.at_time;
   is_checked_ = true;
   if (gap_.empty() && feed_.ring() != nullptr && needs_catch_up())
@@ -212,6 +224,7 @@ void EventStream::send_gap() {
   if (begun_) return end(Ending::reconnect);  // the client drops the half event, and comes back with its id
   catch_up_.reset();
   since_.reset();
+  doubted_.reset();
   replay_start_.clear();
   const StreamPosition before = std::exchange(position_, feed_.end());
   // A real position may be ahead of this gateway in another partition, and must not go back there.

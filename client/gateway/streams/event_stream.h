@@ -4,6 +4,7 @@
 //   the client       its buffer is full
 //   the feed         it has no ring yet, or the position is at the ring's head
 //   a CatchUp        the position is unknown, unchecked, or behind the ring
+//   a second look    a leader has said that the position is beyond the end, and may be deposed without knowing it
 //
 // Invariants: the client gets each record of its key once, in the order of its partition, or else the event `gap`.
 // --replay limits only the id with which it begins.
@@ -66,7 +67,8 @@ class EventStream final : public web::Task, Follower, CatchUp::Events {
   std::string_view gap_;  ///< the reason of a gap that the client has not heard of
   std::optional<Begun> begun_;
   std::unique_ptr<CatchUp> catch_up_;
-  Deadline next_beat_;
+  std::optional<PartitionLeaders> doubted_;  ///< they have said that the position is beyond the end
+  Deadline next_beat_, second_look_;
 };
 
 }  // namespace sluice::gateway

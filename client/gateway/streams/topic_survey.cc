@@ -18,6 +18,8 @@ void TopicSurvey::on_topic(const Result<std::vector<TopicInfo>>& listed) {
         Error{ErrorCode::invalid_partitions,
               "it has more than 64 partitions, which no event's id can hold. Copy its records to a topic with fewer"});
   bounds_.id = listed->front().id;
+  for (const PartitionInfo& one : listed->front().partitions)
+    bounds_.leaders.emplace_back(one.leader_node, one.leader_epoch);
   ask_on();
 }
 

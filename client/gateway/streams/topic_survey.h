@@ -8,10 +8,14 @@
 
 namespace sluice::gateway {
 
+/// The node and the epoch of each partition's leader.
+using PartitionLeaders = std::vector<std::pair<std::int32_t, std::int32_t>>;
+
 struct TopicBounds {
   std::string id;
   Offsets start, end;
   Offsets at_time;  ///< between them: the first record at or after the time
+  PartitionLeaders leaders;
 };
 
 class TopicSurvey {

@@ -82,6 +82,25 @@ TEST_F(TimedStreams, AGapAtALaggingGatewayRepeatsNothing) {
   EXPECT_EQ(page.told(), "gap:deleted");
 }
 
+TEST_F(TimedStreams, OnlyALeaderThatStaysCanSayThatAnIdIsBeyondTheEnd) {
+  for (const bool is_deposed : {false, true}) {
+    start({.nodes = 3});
+    site->add_route("live", {.stream = kTopic});
+    Page page(*site, "/live");
+    told_at(page, 0);
+    page.close();
+    const auto listed = site->await([&] { return site->client.admin().list_topics({kTopic}); });
+    ASSERT_TRUE(listed);
+    page.events.back().id.replace(32, std::string::npos, "-1");
+    page.open(0);
+    site->run_for(200ms);
+    if (is_deposed) site->nodes.at(static_cast<std::size_t>(listed->front().partitions[0].leader_node - 1))->die(true);
+    for (const char* value : {"seen", "next"}) publish({"a", value});
+    site->run_for(10s);
+    EXPECT_EQ(page.told(), is_deposed ? "next" : "gap:beyond_end");
+  }
+}
+
 TEST_F(TimedStreams, ATopicThatIsMadeAnewIsOneGap) {
   start_with(100'000);
   Page page(*site, "/live");
