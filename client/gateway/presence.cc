@@ -8,6 +8,8 @@
 namespace sluice::gateway {
 namespace {
 
+constexpr const char* kSeatMeta = "seat";
+
 /// Keeps a record below a topic's limit for its size.
 void shorten(Figures& figures) {
   constexpr std::size_t kShownRoutes = 300, kShownProblems = 100;
@@ -52,6 +54,7 @@ void Presence::register_instance() {
     if (url->host != "0.0.0.0" && url->host != "::") instance.host = url->host;
   }
   if (!context_.options.alerts_id.empty()) instance.meta[kAlertsMeta] = context_.options.alerts_id;
+  if (!context_.options.seat.empty()) instance.meta[kSeatMeta] = context_.options.seat;
   const auto try_again = [this](const Error& why) {
     problem_.raise("the gateway can't register as the service " + context_.options.names.set,
                    asking_for(context_.options.names.right(), why));
@@ -84,8 +87,13 @@ void Presence::remove_predecessors(const Catalog& set) {
   const auto is_same = [](const Endpoint& a, const Endpoint& b) { return a.host == b.host && a.port == b.port; };
   if (own == set.instances.end()) return;
   for (const Instance& other : set.instances) {
-    if ((other.state != InstanceState::down && other.state != InstanceState::suspect) || other.id == id_ ||
-        other.node != own->node || !std::ranges::equal(other.endpoints, own->endpoints, is_same))
+    // After an outage, the broker shows it as up for a while.
+    const auto seat = other.meta.find(kSeatMeta);
+    const bool had_this_seat = seat != other.meta.end() && seat->second == context_.options.seat &&
+                               other.id.starts_with(context_.options.machine + "-") &&
+                               other.changed_ms < started_.count();
+    if ((other.state != InstanceState::down && other.state != InstanceState::suspect && !had_this_seat) ||
+        other.id == id_ || other.node != own->node || !std::ranges::equal(other.endpoints, own->endpoints, is_same))
       continue;
     context_.clients.control.admin().remove_instance(other.key).forget();
     topic_.send(other.id,

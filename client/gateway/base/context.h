@@ -54,6 +54,7 @@ struct Options {
   Bounds bounds = {};
   std::string alerts_id = {};  ///< the other gateways ask for its alerts by this word; empty: it posts none
   RegistryOptions registry = {};
+  std::string seat = {};  ///< no other running gateway of this machine and address has it; empty: unknown
 };
 
 /// The way from any thread to the loop. It drops work that comes after the loop's end.

@@ -5,6 +5,7 @@
 #include "client/gateway/otlp/protocol.h"
 #include "client/gateway/program/kept_usage.h"
 #include "client/gateway/program/metrics_page.h"
+#include "client/gateway/program/seat.h"
 #include "client/gateway/registry/failure.h"
 #include "protocol/base/patience.h"
 #include "protocol/transport/net/tcp.h"
@@ -39,6 +40,7 @@ base::Result<void> Process::listen() {
     if (auto done = listen_at(address, "registry", registry_front_, tls_ ? &*tls_ : nullptr); !done) return done;
   for (const auto& address : flags_.admin_listen)
     if (auto done = listen_at(address, "admin-listen", admin_pages_, nullptr); !done) return done;
+  flags_.options.seat = take_seat(flags_.options.listen.empty() ? "" : flags_.options.listen.front());
   return {};
 }
 
