@@ -60,11 +60,20 @@ base::Result<void> serve(Flags flags) {
     ::kill(::getpid(), SIGUSR1);
   });
   if (!thread) return fail(thread.error());
+  constexpr Millis kSameSignalWithin(300);  // `timeout` signals the process and then its group
+  std::optional<std::chrono::steady_clock::time_point> first_signal;
   while (!has_ended) {
     process.report(*certificates->read(wall_time()));
     const timespec read_again{30, 0};
     const int signal = ::sigtimedwait(&signals, nullptr, &read_again);
     if (signal != SIGTERM && signal != SIGINT && !(signal == SIGHUP && has_terminal)) continue;
+    const auto now = std::chrono::steady_clock::now();
+    if (!first_signal) {
+      first_signal = now;
+    } else if (now - *first_signal < kSameSignalWithin) {
+      process.repeat_stop();
+      continue;
+    }
     log_info("{}: the gateway finishes its calls and ends; a second signal cuts them off", ::strsignal(signal));
     process.stop(signal != SIGTERM);
   }

@@ -174,6 +174,13 @@ void Process::stop(bool now) {
   });
 }
 
+void Process::repeat_stop() {
+  loop_->post([this] {
+    if (state_ == State::draining)
+      state_ends_ = std::min<SteadyTime>(state_ends_, loop_->events.steady() + Flags().stop_delay);
+  });
+}
+
 void Process::enter(State state, Nanos longest) {
   state_ = state;
   state_ends_ = loop_->events.steady() + longest;

@@ -3,7 +3,7 @@
 //
 //   connecting -> serving -> draining: /readyz fails -> winding down: the ports are closed -> finishing -> ended
 //
-// Thread safety: stop() and report() from any thread. All else on the thread that calls run(), or before it. Owner: main.cc.
+// Thread safety: stop(), repeat_stop() and report() from any thread. All else on the thread that calls run(), or before it. Owner: main.cc.
 #pragma once
 
 #include <deque>
@@ -31,6 +31,8 @@ class Process {
   base::Result<void> run();
   /// Begins an orderly end. With `now` the ports close at once. A second call ends the calls under way.
   void stop(bool now);
+  /// For a signal that may be a mere copy of the first. It ends no call, and only shortens a delay above the default.
+  void repeat_stop();
   /// Takes the result of CertificateFiles::read().
   void report(std::vector<Problem> problems);
 
