@@ -126,12 +126,26 @@ struct RestoreWrites {
   std::size_t last_bytes = 0;
 };
 
+/// A check stores nothing, so each write of links repeats the rows of their issuers and users.
+void add_checks_of_links(const RestoredRows& rows, RestoreWrites& writes) {
+  constexpr std::size_t kMostRowsACheck = 50;  // each has up to 16 KiB
+  std::map<std::string_view, const ConfigWrite*> by_key;
+  for (const ConfigWrite& row : rows) by_key[row.key] = &row;
+  std::set<std::string> in_write;
+  for (const ConfigWrite& link : rows) {
+    if (!link.key.starts_with(broker::auth_key::kLinks)) continue;
+    if (in_write.size() >= kMostRowsACheck) in_write.clear();
+    if (in_write.empty()) writes.all.emplace_back();
+    for (const std::string& key :
+         {broker::issuer_key(issuer_of_row(link)), broker::user_key(user_of_row(link)), link.key})
+      if (const auto row = by_key.find(key); row != by_key.end() && in_write.insert(key).second)
+        writes.all.back().push_back(*row->second);
+  }
+}
+
 /// Rules that deny come first, then the other rules and the limits. Each issuer comes with its keys, and then each user with
 /// its secrets, roles and links.
-RestoreWrites auth_writes_of(RestoredRows rows, bool validate_only) {
-  // A link needs its issuer, which a check does not store.
-  if (validate_only)
-    std::erase_if(rows, [](const ConfigWrite& row) { return row.key.starts_with(broker::auth_key::kLinks); });
+RestoreWrites auth_writes_of(const RestoredRows& rows, bool validate_only) {
   RestoreWrites writes;
   RestoredRows second;
   std::map<std::string, RestoredRows> by_issuer, by_user;
@@ -151,8 +165,10 @@ RestoreWrites auth_writes_of(RestoredRows rows, bool validate_only) {
     const auto links = std::ranges::partition(
         own, [](const ConfigWrite& row) { return !row.key.starts_with(broker::auth_key::kLinks); });
     writes.add({own.begin(), links.begin()});
+    if (validate_only) continue;
     for (const ConfigWrite& link : links) writes.add({link});
   }
+  if (validate_only) add_checks_of_links(rows, writes);
   return writes;
 }
 
