@@ -42,6 +42,7 @@ struct NodeStatus {
   bool console_is_off = false;
   std::uint64_t sessions = 0, locks = 0;
   std::uint64_t telemetry_bytes = 0, telemetry_budget_bytes = 0;  ///< both 0: no topic has a share
+  std::uint64_t free_telemetry_shares = 0, free_log_shares = 0;   ///< as TelemetryPartitions::free_shares()
   std::vector<Problem> problems;                                  ///< errors first
   ProblemGaps gaps = {};
   NodeId node = {};

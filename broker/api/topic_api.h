@@ -29,8 +29,9 @@ struct CreateTopicRequest {
   std::vector<std::pair<std::string, std::optional<std::string>>> settings;
   bool validate_only = false;
   std::vector<std::int64_t> first_offsets = {};  ///< the first offset of each partition; empty: all begin at 0
-  RowAttributes attributes = {};  ///< for the history. A listener may give a comment; the broker adds the caller
-  std::string limited_user = {};  ///< the gate sets it to Login::holder() if the caller has a limit on partitions
+  RowAttributes attributes = {};      ///< for the history. A listener may give a comment; the broker adds the caller
+  std::string limited_user = {};      ///< the gate sets it to Login::holder() if the caller has a limit on partitions
+  std::uint32_t most_log_topics = 0;  ///< it is refused if the cluster has so many topics of logs; 0 = no limit
 };
 struct CreateTopicResult {
   std::optional<Error> error;

@@ -134,6 +134,12 @@ NodeStatus ShardUnit::status_of(const NodeSnapshot& node) {
   status.http_address = http_address_;
   status.dns_address = dns_address_;
   status.telemetry_budget_bytes = node.telemetry_budget_bytes;
+  const std::uint64_t budget = telemetry_budget(
+      services_.cluster(), identity_.node,
+      percent_of(node.disk ? node.disk->total_bytes : 0, services_.context().options.telemetry_percent));
+  const TelemetryPartitions sharing = TelemetryPartitions::of(services_.cluster());
+  status.free_telemetry_shares = sharing.free_shares(budget, false);
+  status.free_log_shares = sharing.free_shares(budget, true);
   status.sessions = node.locks.sessions;
   status.locks = node.locks.locks;
   status.problems = find_problems(facts_behind(node, status));

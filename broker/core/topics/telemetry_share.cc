@@ -15,10 +15,19 @@ std::uint64_t retention_at(std::uint64_t step_bytes, std::string_view topic) {
   return std::max(topic == kOtlpSpans ? step_bytes / 4 : step_bytes, kLeastTelemetryRetention);
 }
 
+std::uint64_t most_shares(const TelemetryPartitions& present, std::uint64_t budget_bytes, bool for_logs) {
+  const std::uint64_t most = budget_bytes / share_for(kLeastTelemetryRetention);
+  const std::uint64_t to_come = (present.spans == 0 ? kSpanPartitions : 0) + (present.metrics == 0 ? 1 : 0);
+  // On a tiny disk, that room would leave too little for logs.
+  return most - (for_logs && 2 * to_come <= most ? to_come : 0);
+}
+
 }  // namespace
 
+bool is_log_topic(std::string_view name) { return name.starts_with(kOtlpLogs); }
+
 bool is_telemetry_topic(std::string_view name) {
-  return name.starts_with(kOtlpLogs) || name == kOtlpSpans || name == kOtlpMetrics;
+  return is_log_topic(name) || name == kOtlpSpans || name == kOtlpMetrics;
 }
 
 bool lacks_telemetry_size(const TopicInfo& topic) {
@@ -68,14 +77,15 @@ void TelemetryPartitions::add(std::string_view topic, std::uint64_t count) {
 }
 
 bool TelemetryPartitions::fit(std::uint64_t budget_bytes, std::string_view newest) const {
-  const std::uint64_t most = budget_bytes / share_for(kLeastTelemetryRetention);
-  const std::uint64_t to_come = (spans == 0 ? kSpanPartitions : 0) + (metrics == 0 ? 1 : 0);
-  // On a tiny disk, that room would leave too little for logs.
-  return all() + (newest.starts_with(kOtlpLogs) && 2 * to_come <= most ? to_come : 0) <= most;
+  return all() <= most_shares(*this, budget_bytes, is_log_topic(newest));
+}
+
+std::uint64_t TelemetryPartitions::free_shares(std::uint64_t budget_bytes, bool for_logs) const {
+  return std::max(most_shares(*this, budget_bytes, for_logs), all()) - all();
 }
 
 bool TelemetryPartitions::use_up(std::uint64_t budget_bytes) const {
-  return all() > 0 && budget_bytes > 0 && !TelemetryPartitions{logs + 1, spans, metrics}.fit(budget_bytes, kOtlpLogs);
+  return all() > 0 && budget_bytes > 0 && free_shares(budget_bytes, true) == 0;
 }
 
 std::uint64_t TelemetryPartitions::retention_of(std::string_view topic, std::uint64_t budget_bytes) const {

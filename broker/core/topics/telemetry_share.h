@@ -24,6 +24,7 @@ inline constexpr std::string_view kShareValue = "share";
 /// The share of this retention holds one batch of the default `max.message.bytes`.
 inline constexpr std::uint64_t kLeastTelemetryRetention = 728U << 10;
 
+bool is_log_topic(std::string_view name);
 bool is_telemetry_topic(std::string_view name);
 /// Whether it is a topic of telemetry that may fill the disk.
 bool lacks_telemetry_size(const TopicInfo& topic);
@@ -55,6 +56,8 @@ struct TelemetryPartitions {
   std::uint64_t all() const { return logs + spans + metrics; }
   /// Whether each gets the least share. If `newest` is a topic of logs, it has to leave room for spans and metrics.
   bool fit(std::uint64_t budget_bytes, std::string_view newest) const;
+  /// The number of further partitions that fit.
+  std::uint64_t free_shares(std::uint64_t budget_bytes, bool for_logs) const;
   /// Whether they leave no share for the logs of one more service.
   bool use_up(std::uint64_t budget_bytes) const;
   /// The `retention.bytes` of a topic. It moves in steps, so that few new topics change the others.

@@ -35,6 +35,8 @@ native::pb::StatusReply reply_of(const NodeStatus& status) {
   reply.set_dns_address(status.dns_address);
   reply.set_telemetry_bytes(status.telemetry_bytes);
   reply.set_telemetry_budget_bytes(status.telemetry_budget_bytes);
+  reply.set_free_telemetry_shares(status.free_telemetry_shares);
+  reply.set_free_log_shares(status.free_log_shares);
   reply.set_sessions(status.sessions);
   reply.set_locks(status.locks);
   reply.set_max_partitions(status.max_partitions);

@@ -16,9 +16,10 @@
 namespace sluice::broker {
 namespace {
 
-/// The name of a topic in Kafka's metrics. Two topics with the same name there can't both exist.
+/// The name of a topic in Kafka's metrics. Two topics with the same name there can't both exist. Topics of logs are
+/// exempt, because their services choose the names.
 std::string metric_name(std::string topic) {
-  std::ranges::replace(topic, '.', '_');
+  if (!is_log_topic(topic)) std::ranges::replace(topic, '.', '_');
   return topic;
 }
 
@@ -169,6 +170,10 @@ Result<CreateTopicResult> TopicService::plan(const CreateTopicRequest& request) 
     return fail(Errc::invalid_topic, fmt::format("topic '{}' is too like '{}', which exists: '.' and '_' are one in "
                                                  "the names of Kafka's metrics",
                                                  request.name, like->second));
+  const auto has_logs = [](const auto& names) { return is_log_topic(names.second); };
+  if (request.most_log_topics != 0 &&
+      std::cmp_greater_equal(std::ranges::count_if(metric_names_, has_logs), request.most_log_topics))
+    return fail(Errc::limit_reached, fmt::format("the cluster has {} topics of logs already", request.most_log_topics));
   CreateTopicResult planned;
   TopicInfo& topic = planned.topic;
   topic.name = request.name;

@@ -16,6 +16,7 @@
 #include "client/cli/base/moment.h"
 #include "client/cli/gateway/webhook_queue.h"
 #include "client/cli/verbs.h"
+#include "client/telemetry/topics.h"
 #include "protocol/native/connection_line.h"
 #include "protocol/platform/bucket_names.h"
 #include "protocol/platform/setting_units.h"
@@ -133,6 +134,25 @@ Outcome ask_for_room(const Session& session, const Admin& admin, const Backup& b
   return Problem{fmt::format("the backup has {}, and the broker has {} and takes {}", count_of(partitions, "partition"),
                              count_text(status->partitions), count_text(status->max_partitions)),
                  "raise topics.max_partitions of the broker, or restore fewer topics by name"};
+}
+
+/// Checks that the budget for telemetry has shares for all topics together.
+Outcome ask_for_shares(const Session& session, const Admin& admin, const Backup& backup) {
+  std::uint64_t all = 0, of_logs = 0;
+  for (const BackupTopic& topic : backup.topics) {
+    if (!has_share(topic)) continue;
+    all += topic.partitions.size();
+    if (topic.name.starts_with(telemetry::kLogTopics)) of_logs += topic.partitions.size();
+  }
+  if (all == 0) return {};
+  const auto report = admin.report(session.timeout()).get();
+  if (!report) return {};
+  const std::uint64_t missing = std::max(all - std::min(all, report->free_telemetry_shares.value_or(all)),
+                                         of_logs - std::min(of_logs, report->free_log_shares.value_or(of_logs)));
+  if (missing == 0) return {};
+  return Problem{fmt::format("the backup has {} of telemetry, and the broker's budget has no share left for {} of them",
+                             count_of(all, "partition"), count_text(missing)),
+                 "raise telemetry.disk_percent of the broker, or restore fewer topics by name"};
 }
 
 /// Asks the broker whether it would create the topics.
@@ -285,6 +305,7 @@ int restore(Session& session, const RestoreOptions& given) {
   if (given.without_groups) backup.groups.clear();
   if (auto problem = check_groups(session, admin, backup)) return refused(*problem);
   if (auto problem = ask_for_room(session, admin, backup)) return refused(*problem);
+  if (auto problem = ask_for_shares(session, admin, backup)) return refused(*problem);
   if (auto problem = ask_for_gaps(session, admin, backup)) return refused(*problem);
   if (backup.platform)
     if (auto problem = check_platform(session, admin, given.skip_existing, *backup.platform)) return refused(*problem);

@@ -156,6 +156,8 @@ TopicSpec spec_of(const BackupTopic& topic, bool filling) {
   return spec;
 }
 
+bool has_share(const BackupTopic& topic) { return is_share(find(topic.settings, "retention.bytes")); }
+
 bool is_unfinished(const TopicInfo& topic) {
   return std::ranges::all_of(kMarksUnfinished, [&](const auto& held) {
     const Setting* const setting = find(topic.settings, held.first);

@@ -21,6 +21,8 @@ namespace sluice::cli {
 TopicSpec spec_of(const BackupTopic& topic, bool filling);
 /// Whether an existing topic comes from a restore that did not complete.
 bool is_unfinished(const TopicInfo& topic);
+/// Whether the topic needs a share of the budget for telemetry.
+bool has_share(const BackupTopic& topic);
 
 struct RestoreContext {
   Client client;

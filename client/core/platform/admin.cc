@@ -221,6 +221,7 @@ Pending<TopicInfo> Admin::create_topic(TopicSpec spec, Timeout timeout) const {
   question->set_partitions(spec.partitions);
   question->set_replication_factor(spec.replication);
   question->set_validate_only(spec.validate_only);
+  question->set_most_log_topics(spec.most_log_topics);
   question->set_timeout_ms(timeout_field(*impl_->core, timeout));
   if (spec.compacted && std::ranges::count(spec.settings, "cleanup.policy", &Setting::name) == 0)
     spec.settings.push_back({"cleanup.policy", "compact"});
@@ -467,6 +468,10 @@ Pending<BrokerReport> Admin::report(Timeout timeout) const {
                                                      BrokerReport report{to_status(reply)};
                                                      report.telemetry_bytes = reply.telemetry_bytes();
                                                      report.telemetry_budget_bytes = reply.telemetry_budget_bytes();
+                                                     if (reply.has_free_telemetry_shares()) {
+                                                       report.free_telemetry_shares = reply.free_telemetry_shares();
+                                                       report.free_log_shares = reply.free_log_shares();
+                                                     }
                                                      for (const auto& notice : reply.notices())
                                                        report.notices.push_back(to_problem(notice));
                                                      return Result<BrokerReport>(std::move(report));

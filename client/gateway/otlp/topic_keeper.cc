@@ -10,7 +10,6 @@ namespace sluice::gateway::otlp {
 namespace {
 
 constexpr std::size_t kMostLogTopics = 100, kMostKnownTopics = 20'000;
-constexpr char kOwnTopicLimit[] = "gateways create at most 100 topics of logs";
 
 }  // namespace
 
@@ -54,11 +53,14 @@ void TopicKeeper::create_wanted(const Result<std::vector<TopicInfo>>& log_topics
     } else if (std::ranges::binary_search(*log_topics, topic, {}, &TopicInfo::name)) {
       note_success();
     } else if (topic.starts_with(telemetry::kLogTopics) && ++count > kMostLogTopics) {
-      note_failure(topic, {ErrorCode::limit_reached, kOwnTopicLimit});
+      note_own_limit(topic);
     } else {
+      TopicSpec spec = telemetry::topic_spec(topic);
+      // The broker counts too, because other gateways may create topics at the same moment.
+      if (topic.starts_with(telemetry::kLogTopics)) spec.most_log_topics = kMostLogTopics;
       ++open_steps_;
       context_.clients.logs.admin()
-          .create_topic(telemetry::topic_spec(topic))
+          .create_topic(std::move(spec))
           .then(context_.on_loop(life_, [this, topic, note_success](const Result<TopicInfo>& made) {
             made || made.error().code == ErrorCode::topic_exists ? note_success() : note_failure(topic, made.error());
             end_step();
@@ -67,7 +69,7 @@ void TopicKeeper::create_wanted(const Result<std::vector<TopicInfo>>& log_topics
   }
 }
 
-void TopicKeeper::note_failure(const std::string& topic, const Error& why) {
+void TopicKeeper::note_failure(const std::string& topic, const Error& why, std::string_view other_remedy) {
   const bool is_at_limit = why.code == ErrorCode::limit_reached, collides = why.code == ErrorCode::invalid_topic;
   topics_[topic] = {is_at_limit || collides ? State::refused : State::unavailable,
                     context_.clock.steady() + std::chrono::seconds(1)};
@@ -76,17 +78,19 @@ void TopicKeeper::note_failure(const std::string& topic, const Error& why) {
   problem_ends_.set(kProblemLasts);
   const std::string text = fmt::format("the gateway rejects telemetry for {}: {}", topic, why.message);
   if (collides)
-    return problem_.raise({"otlp_topic_name", text, "Give the service another name, or delete the other topic", false});
+    return problem_.raise({"otlp_topic_name", text, "Upgrade the broker, or give the service another name", false});
   if (!is_at_limit)
     return problem_.raise("the gateway can't create the topic " + topic, asking_for(kGatewaysRight, why));
-  if (why.message != kOwnTopicLimit)
-    return problem_.raise(
-        {"otlp_topic_limit", text, "Delete the topics of former services, or raise the broker's limit", false});
+  problem_.raise(
+      {"otlp_topic_limit", text, fmt::format("Delete the topics of former services, or {}", other_remedy), false});
+}
+
+void TopicKeeper::note_own_limit(const std::string& topic) {
   const TopicSpec spec = telemetry::topic_spec(topic);
   std::string command = fmt::format("sluice topic create {} --partitions {}", topic, spec.partitions);
   for (const Setting& setting : spec.settings) command += fmt::format(" --set {}={}", setting.name, setting.value);
-  problem_.raise(
-      {"otlp_topic_limit", text, fmt::format("Delete the topics of former services, or run `{}`", command), false});
+  note_failure(topic, {ErrorCode::limit_reached, "gateways create at most 100 topics of logs"},
+               fmt::format("run `{}`", command));
 }
 
 void TopicKeeper::end_step() {

@@ -18,7 +18,7 @@ inline constexpr Millis kPatience = std::chrono::seconds(5);
 inline constexpr std::string_view kGatewaysRight = "--produce 'otlp_>'";
 
 /// An exporter sends again within this time, and that renews its problem.
-inline constexpr Nanos kProblemLasts = std::chrono::minutes(2);
+inline constexpr Nanos kProblemLasts = std::chrono::minutes(5);
 
 class TopicKeeper {
  public:
@@ -44,7 +44,10 @@ class TopicKeeper {
 
   void begin_round();
   void create_wanted(const Result<std::vector<TopicInfo>>& log_topics);
-  void note_failure(const std::string& topic, const Error& why);
+  /// `other_remedy` is for a reached limit.
+  void note_failure(const std::string& topic, const Error& why,
+                    std::string_view other_remedy = "raise the broker's limit");
+  void note_own_limit(const std::string& topic);
   void end_step();
 
   const Context& context_;

@@ -30,6 +30,8 @@ struct TopicSpec {
   std::vector<std::int64_t> first_offsets = {};
   /// Keeps the last record of each key for ever, and removes the older ones. A `cleanup.policy` in `settings` goes first.
   bool compacted = false;
+  /// The call fails with limit_reached if the cluster has so many topics `otlp_logs.*`. 0 = no limit. Release 0.3 ignores it.
+  std::uint32_t most_log_topics = 0;
 };
 /// The leader of a partition.
 struct PartitionInfo {
@@ -223,6 +225,8 @@ struct BrokerReport {
       {};  ///< forecasts and hints, such as `open_on_network`; the broker is still well
   /// The disk space of logs, spans and metrics on this node, and its bound. Both are 0 without such topics.
   std::uint64_t telemetry_bytes = 0, telemetry_budget_bytes = 0;
+  /// The further partitions of telemetry that can get a share, and how many of them may hold logs. Release 0.3 reports neither.
+  std::optional<std::uint64_t> free_telemetry_shares = {}, free_log_shares = {};
 };
 
 /// The facts of a node that services need for their configuration.
