@@ -22,8 +22,15 @@ inline constexpr std::string_view kLinkedFromHeader = "linked-from";
 
 inline constexpr std::size_t kMostRecordBytes = 512U << 10, kMostItemBytes = 256U << 10;
 
-/// Returns `service.name` as a part of a topic's name.
+/// The rest of a longer `service.name` does not tell services apart.
+inline constexpr std::size_t kMostNameBytes = 1'024;
+
+/// Returns `service.name` as a part of a topic's name. A name that has to change gets a hash: `my_shop-HASH`.
 std::string service_label(std::string_view service_name);
+/// The label of release 0.3, which has no hash. Stored records and rules may still have it, for several services.
+std::string former_label(std::string_view service_name);
+/// Returns the former label under which a reader may find more records, or else `label` itself.
+std::string_view without_hash(std::string_view label);
 std::string log_topic(std::string_view service_name);
 
 /// A writer creates a missing topic with these settings, and never changes one that exists.

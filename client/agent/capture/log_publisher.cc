@@ -15,12 +15,14 @@ namespace {
 /// Lines that travel together take less space and fewer syncs.
 constexpr std::chrono::milliseconds kGatherLines{200};
 constexpr std::chrono::milliseconds kFirstLogRetry{100}, kLastLogRetry{5'000};
+constexpr std::chrono::minutes kLossIsShownFor{5};
 
 }  // namespace
 
 LogPublisher::LogPublisher(Client client, const otlp::Origin& origin)
     : client_(std::move(client)),
       topic_(telemetry::log_topic(origin.service)),
+      former_topic_(std::string(telemetry::kLogTopics) + telemetry::former_label(origin.service)),
       instance_(origin.instance),
       resource_(encoded_resource(origin)),
       // The producer's own retries make no duplicates, so it keeps trying through a long outage.
@@ -75,32 +77,42 @@ void LogPublisher::run() {
 }
 
 void LogPublisher::publish(std::vector<LogParcel>& parcels) {
+  const std::string& topic = uses_former_topic_ ? former_topic_ : topic_;
   // A user may have the right to write a topic, and not the right to create it.
   const auto made =
-      has_topic_ ? Result<TopicInfo>(TopicInfo()) : client_.admin().create_topic(telemetry::topic_spec(topic_)).get();
+      has_topic_ ? Result<TopicInfo>(TopicInfo()) : client_.admin().create_topic(telemetry::topic_spec(topic)).get();
   has_topic_ = made || made.error().code == ErrorCode::topic_exists;
   const bool may_exist = has_topic_;
   std::vector<Pending<Published>> outcomes;
   for (const LogParcel& parcel : parcels) {
     const std::string value = export_request(resource_, parcel.items), level = std::to_string(parcel.severity);
     outcomes.push_back(
-        producer_.publish(topic_, {.key = instance_, .value = value, .headers = {{telemetry::kLevelHeader, level}}}));
+        producer_.publish(topic, {.key = instance_, .value = value, .headers = {{telemetry::kLevelHeader, level}}}));
   }
   std::vector<LogParcel> failed;
   for (std::size_t nth = 0; nth < parcels.size(); ++nth) {
     const auto outcome = outcomes[nth].get();
     has_topic_ = bool(outcome);
+    // The user's right may name the topic of an earlier release, so the attempts alternate between the two.
+    const bool is_denied = !outcome && (outcome.error().code == ErrorCode::unauthorized ||
+                                        (!made && made.error().code == ErrorCode::unauthorized));
+    const bool tries_former = is_denied && topic != former_topic_;
+    if (is_denied) uses_former_topic_ = tries_former;
     if (outcome)
       reported_.reset();
-    else if (outcome.error().code != ErrorCode::unknown_topic && outcome.error().code != ErrorCode::unknown_topic_id)
-      report(outcome.error());
-    else if (!may_exist)
-      report(made.error());
+    else if (const bool is_missing = outcome.error().code == ErrorCode::unknown_topic ||
+                                     outcome.error().code == ErrorCode::unknown_topic_id;
+             !tries_former && !(is_missing && may_exist))
+      report(is_missing ? made.error() : outcome.error());
     if (!outcome && outcome.error().code != ErrorCode::too_large) {
       failed.push_back(std::move(parcels[nth]));
       continue;
     }
     const std::lock_guard lock(mutex_);
+    if (const auto now = std::chrono::steady_clock::now(); !outcome)
+      loss_shown_until_ = now + kLossIsShownFor;
+    else if (now >= loss_shown_until_)
+      refusal_.clear();
     buffer_.settle(parcels[nth]);
     changed_.notify_all();
   }
@@ -117,6 +129,13 @@ void LogPublisher::report(const Error& why) {
           ? "its user lacks a right; an administrator grants it with `sluice auth allow USER --produce " + topic_ + "`"
           : visible(why.message);
   note_briefly(fmt::format("the program's lines do not reach {}: {}", topic_, reason));
+  const std::lock_guard lock(mutex_);
+  refusal_ = reason;
+}
+
+std::string LogPublisher::refusal() {
+  const std::lock_guard lock(mutex_);
+  return refusal_;
 }
 
 }  // namespace sluice::agent

@@ -24,6 +24,8 @@ class LogPublisher {
   void add(const LogEntry& entry);
   /// Waits until all entries are stored, and reports those that are not.
   void finish(std::chrono::milliseconds limit);
+  /// Why the broker refuses the lines; empty: it does not.
+  std::string refusal();
 
  private:
   void run();
@@ -32,15 +34,17 @@ class LogPublisher {
   void report(const Error& why);
 
   const Client client_;
-  const std::string topic_, instance_, resource_;
+  const std::string topic_, former_topic_, instance_, resource_;
   // Only the thread uses these.
   Producer producer_;
-  bool has_topic_ = false;
+  bool has_topic_ = false, uses_former_topic_ = false;
   std::optional<ErrorCode> reported_;
 
   std::mutex mutex_;  ///< for the rest
   std::condition_variable changed_;
   LogBuffer buffer_;
+  std::string refusal_;
+  std::chrono::steady_clock::time_point loss_shown_until_;  ///< a success brings no dropped line back
   bool hurries_ = false, stops_ = false;
   std::thread thread_;
 };

@@ -32,6 +32,7 @@ class OutputCapture {
   /// Reads the pipes empty, and adds a line of our own behind the program's.
   void add_last_line(const std::string& text, bool is_error);
   void flush(std::chrono::milliseconds limit) { publisher_.finish(limit); }
+  std::string refusal() { return publisher_.refusal(); }
 
  private:
   struct Stream {

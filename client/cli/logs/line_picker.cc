@@ -7,6 +7,7 @@
 #include <clocale>
 #include <cstring>
 #include <cwctype>
+#include <utility>
 
 #include "client/cli/base/moment.h"
 #include "client/cli/base/terminal.h"
@@ -64,6 +65,19 @@ std::string id_of_line(std::string_view line, otlp::Field field, std::size_t dig
   return telemetry::whole_id(telemetry::hex_of_id(otlp::bytes_in(line, field)), digits).value_or("");
 }
 
+/// Several services may share the topic of a former label. No other name in a record counts.
+std::string label_in(std::string_view of_topic, std::string_view name) {
+  return telemetry::former_label(name) == of_topic ? telemetry::service_label(name) : std::string(of_topic);
+}
+
+/// People can't read the label of a name in another script.
+std::string name_for_people(std::string_view label, std::string_view name) {
+  constexpr std::size_t kMostBytes = 128;
+  const bool is_changed =
+      name.size() <= kMostBytes && label != telemetry::without_hash(label) && label == telemetry::service_label(name);
+  return is_changed ? visible(name) : std::string(label);
+}
+
 /// The usual id NAME-PORT is the same on all hosts, and becomes HOST:PORT. A UUID becomes its first part.
 std::string instance_label(std::string_view service, const otlp::Origin& origin) {
   constexpr std::size_t kUuidBytes = 36, kMostBytes = 64;
@@ -118,9 +132,10 @@ std::string line_for_people(std::string_view service, const otlp::Origin& origin
   std::string_view alarm = severity >= telemetry::kWarn ? "\x1b[33m" : "";
   if (severity >= telemetry::kError) alarm = "\x1b[31m";
   const std::string instance = instance_label(service, origin), content = content_of(line);
-  std::string text = fmt::format("{}{}{} {}{:<5}{} {}{}{}{} ", dim, moment_text(time_ns / kLineNanosAMilli), plain,
-                                 code(alarm), kLevels[(severity + 3) / 4], plain, code("\x1b[36m"), service, plain,
-                                 instance.empty() ? "" : "[" + visible(instance) + "]");
+  std::string text =
+      fmt::format("{}{}{} {}{:<5}{} {}{}{}{} ", dim, moment_text(time_ns / kLineNanosAMilli), plain, code(alarm),
+                  kLevels[(severity + 3) / 4], plain, code("\x1b[36m"), name_for_people(service, origin.service), plain,
+                  instance.empty() ? "" : "[" + visible(instance) + "]");
   write_indented(content, text);
   if (const std::string trace = id_of_line(line, otlp::line::kTrace, telemetry::kTraceIdDigits);
       content.find(trace) == std::string::npos)
@@ -206,11 +221,15 @@ void LinePicker::pick(const Record& record, const std::function<void(ShownLine)>
   int highest = telemetry::kHighestSeverity;
   std::from_chars(level.data(), level.data() + level.size(), highest);
   if (highest < filter_.least_severity || !may_pass(request)) return;
-  const std::string_view service = record.topic.substr(telemetry::kLogTopics.size());
+  const std::string_view of_topic = record.topic.substr(telemetry::kLogTopics.size());
+  const bool wants_topic = filter_.services.empty() || filter_.services.contains(of_topic);
+  std::string_view name;  // `service` belongs to it
+  std::string service(of_topic);
   const std::int64_t arrival_ms = std::clamp<std::int64_t>(record.timestamp_ms, 0, INT64_MAX / 2 / kLineNanosAMilli);
   std::uint32_t nth = 0;
   const auto pick_line = [&](const otlp::Origin& origin, std::string_view line) {
-    if (!passes(service, origin, line)) return;
+    if (std::exchange(name, origin.service).data() != origin.service.data()) service = label_in(of_topic, name);
+    if ((!wants_topic && !filter_.services.contains(service)) || !passes(service, origin, line)) return;
     ShownLine shown{otlp::time_in(line, otlp::line::kTime), arrival_ms, record.offset, nth++, {}};
     if (shown.time_ns == 0) shown.time_ns = otlp::time_in(line, otlp::line::kObservedTime);
     if (shown.time_ns == 0) shown.time_ns = arrival_ms * kLineNanosAMilli;

@@ -22,7 +22,8 @@ struct LogFilter {
   std::optional<std::string> text = {};  ///< in the message and the attributes, as they are shown
   bool ignore_case = false;
   std::optional<std::string> version = {}, instance = {};
-  std::set<std::string> traces = {};  ///< in hex; empty: any
+  std::set<std::string> traces = {};                 ///< in hex; empty: any
+  std::set<std::string, std::less<>> services = {};  ///< labels; empty: any
 };
 
 enum class LogForm : std::uint8_t { plain, coloured, json };

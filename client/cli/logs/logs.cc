@@ -33,6 +33,7 @@ std::optional<LogFilter> log_filter_of(const Session& session, const LogsOptions
     return std::nullopt;
   };
   LogFilter filter = given.filter;
+  for (const std::string& name : given.services) filter.services.insert(telemetry::service_label(name));
   filter.least_severity = telemetry::severity_named(given.level.value_or("")).value_or(0);
   if (const auto trace = telemetry::typed_trace_id(given.trace.value_or(""))) filter.traces = {*trace};
   if (given.level && filter.least_severity == 0)
@@ -74,21 +75,55 @@ class LogSearch {
 
  private:
   /// A list of topics also has those that the user may only describe or write. A subscription leaves these out.
-  int find_readable_topics() {
+  Result<std::vector<TopicPartition>> readable_partitions() const {
     const auto all =
         lookup_.client
             .subscribe({.topics = {kAllLogTopics}, .on_notice = [](const SubscriptionNotice&) {}}, lookup_.timeout)
             .get();
+    if (!all) return all.error();
+    std::vector<TopicPartition> found;
+    for (const PartitionPosition& at : all->positions()) found.push_back(at.partition);
+    return found;
+  }
+
+  int find_readable_topics() {
+    const auto all = readable_partitions();
     if (!all) return session_.complain("cannot read the logs", all.error());
-    for (const PartitionPosition& at : all->positions()) partitions_.push_back(at.partition);
+    partitions_ = *all;
     if (partitions_.empty()) session_.note(fmt::format("no service has logs that you may read; {}", kHowToLog));
     return kDone;
   }
 
+  /// A service with a changed name may also have lines in the topic of its former label. Returns whether the user may read
+  /// that topic, and then has added the readable partitions of both.
+  bool add_with_former_topic(const std::string& topic, const std::string& service) {
+    const std::string former = std::string(telemetry::kLogTopics).append(telemetry::without_hash(service));
+    if (former == topic) return false;
+    const auto all = readable_partitions();
+    if (!all || std::ranges::count(*all, former, &TopicPartition::topic) == 0) return false;
+    const bool is_new = topics_.insert(former).second;
+    for (const TopicPartition& one : *all)
+      if (one.topic == topic || (is_new && one.topic == former)) partitions_.push_back(one);
+    return true;
+  }
+
+  /// A script may still name a service by its former label.
+  void note_newer_topics(const std::string& topic) const {
+    if (topic.find('_', telemetry::kLogTopics.size()) == std::string::npos) return;
+    const auto all = lookup_.client.admin().list_topics({kAllLogTopics}, lookup_.timeout).get();
+    if (!all) return;
+    for (const TopicInfo& one : *all)
+      if (!topics_.contains(one.name) && telemetry::without_hash(one.name) == topic)
+        session_.note(fmt::format("a service with a similar name has its own topic; `sluice logs {}` shows it",
+                                  one.name.substr(telemetry::kLogTopics.size())));
+  }
+
   int find_named_topics() {
     int status = kDone;
-    for (const std::string& topic : topics_) {
+    for (const std::set<std::string> named = topics_; const std::string& topic : named) {
       const std::string service = topic.substr(telemetry::kLogTopics.size());
+      note_newer_topics(topic);
+      if (add_with_former_topic(topic, service)) continue;
       if (const auto found = partitions_of_topic(lookup_, topic))
         partitions_.insert(partitions_.end(), found->begin(), found->end());
       else if (found.error().code != ErrorCode::unknown_topic)
@@ -122,11 +157,16 @@ class LogSearch {
     if (!topics_.empty() || given_.follow) return;
     if (const std::int64_t end_ms = found->last_ms + (5 * kMinuteMs); !period_.until_ms && end_ms < wall_ms())
       period_.until_ms = end_ms;
+    std::set<std::string, std::less<>> with_spans, with_logs, unread;
+    for (const TopicPartition& one : partitions_) with_logs.insert(one.topic.substr(telemetry::kLogTopics.size()));
+    for (const std::string& service : found->services) {
+      const std::string former(telemetry::without_hash(service));
+      with_spans.insert({service, former});
+      if (!with_logs.contains(service) && !with_logs.contains(former)) unread.insert(service);
+    }
     const auto has_no_span = [&](const TopicPartition& one) {
-      return !found->services.contains(one.topic.substr(telemetry::kLogTopics.size()));
+      return !with_spans.contains(one.topic.substr(telemetry::kLogTopics.size()));
     };
-    std::set<std::string> unread = found->services;
-    for (const TopicPartition& one : partitions_) unread.erase(one.topic.substr(telemetry::kLogTopics.size()));
     if (!unread.empty())
       session_.note(
           fmt::format("these services have spans, but no logs that you may read: {}", fmt::join(unread, ", ")));

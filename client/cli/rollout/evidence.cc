@@ -57,7 +57,8 @@ Result<void> Evidence::open_topics() {
     if (topic.name == telemetry::kSpanTopic)
       followed =
           follow(topic.name, [label = telemetry::service_label(service_)](CallCounter& counter, const Record& record) {
-            if (record.header(telemetry::kServiceHeader).value_or(label) == label)
+            if (const std::string_view told = record.header(telemetry::kServiceHeader).value_or(label);
+                told == label || told == telemetry::without_hash(label))
               counter.take_spans(record.value.value_or(""));
           });
     else if (topic.name == log && gateway::check_set_name(names.set))

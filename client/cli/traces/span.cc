@@ -45,7 +45,7 @@ Span span_of(const otlp::Origin& origin, std::string_view item) {
   span.trace = id_in(item, span::kTrace, telemetry::kTraceIdDigits);
   span.id = id_in(item, span::kId, telemetry::kSpanIdDigits);
   span.parent = id_in(item, span::kParent, telemetry::kSpanIdDigits);
-  span.service = telemetry::service_label(origin.service.substr(0, kMostOriginBytes));
+  span.service = telemetry::service_label(origin.service.substr(0, telemetry::kMostNameBytes));
   span.version = origin.version.substr(0, kMostOriginBytes);
   span.instance = origin.instance.substr(0, kMostOriginBytes);
   span.name = bytes_in(item, span::kName);

@@ -19,19 +19,21 @@ constexpr std::size_t kMostRememberedSpans = 1'000'000;
 
 bool passes(const TraceFilter& filter, const Record& record) {
   if (filter.errors && record.header(telemetry::kErrorHeader) != "true") return false;
-  if (filter.service && record.header(telemetry::kServiceHeader) != *filter.service) return false;
+  const bool has_label = !filter.service || record.header(telemetry::kServiceHeader) == *filter.service;
+  if (!has_label && record.header(telemetry::kServiceHeader) != telemetry::without_hash(*filter.service)) return false;
   if (filter.slower_ms) {
     const std::string_view digits = record.header(telemetry::kMillisHeader).value_or("");
     std::int64_t longest_ms = 0;
     std::from_chars(digits.data(), digits.data() + digits.size(), longest_ms);
     if (longest_ms <= *filter.slower_ms) return false;
   }
-  bool has_version = !filter.version;
-  if (!has_version)
+  bool has_origin = has_label && !filter.version;
+  if (!has_origin)
     otlp::read_items(record.value.value_or(""), [&](const otlp::Origin& origin, std::string_view) {
-      has_version |= origin.version == filter.version;
+      has_origin |= (!filter.version || origin.version == filter.version) &&
+                    (has_label || telemetry::service_label(origin.service) == filter.service);
     });
-  return has_version;
+  return has_origin;
 }
 
 class NewestTraces {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "client/gateway/exports/wire.h"
@@ -74,7 +75,7 @@ class Splitter {
     if (std::exchange(has_looked_for_service_, true)) return !service_.empty();
     std::string label = telemetry::service_label(origin_.service);
     if (split_.services.size() == kMostServices && !split_.services.contains(label)) return false;
-    service_ = *split_.services.insert(std::move(label)).first;
+    service_ = split_.services.try_emplace(std::move(label), telemetry::former_label(origin_.service)).first->first;
     return true;
   }
 

@@ -8,7 +8,7 @@
 #include <sluice/record.h>
 
 #include <list>
-#include <set>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -55,7 +55,7 @@ struct Split {
   Split(Split&&) = default;
   Split& operator=(Split&&) = default;
 
-  std::set<std::string, std::less<>> services;  ///< as telemetry::service_label() gives them
+  std::map<std::string, std::string, std::less<>> services;  ///< each telemetry::service_label(), with its former label
   std::list<Envelope> envelopes;
   std::list<RecordPlan> records;
   Rejections rejections;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <mutex>
+#include <set>
 
 #include "client/gateway/targets/held_body.h"
 #include "client/telemetry/topics.h"
@@ -20,11 +21,6 @@ constexpr Refusal kNoLogin{401, refusals::kLoginRequired.reason,
     kNoRoom{503, "disk_nearly_full", "A disk of the broker is nearly full, so it takes no telemetry. Try again later."},
     kBusy{503, refusals::kOverloaded.reason, "The gateway holds as many export requests as it may. Try again."};
 constexpr Millis kStoredWithin = kPatience + Millis(500);  // the producer's own error comes first, and says more
-constexpr Right kToProduce{Resource::topic, Operation::write};
-
-bool may_write(const BrokerLogin& sender, std::string_view service) {
-  return sender.access->allows(kToProduce, std::string(telemetry::kLogTopics).append(service));
-}
 
 /// The reason for a rejection, with the command that grants the right.
 std::string lacks_right_for(const Caller& caller, std::string_view service) {
@@ -168,15 +164,29 @@ void ExportCall::on_decoded(const base::Result<void>& decoded) {
   const auto sender = receiver_.senders_.identify(exchange_, kNoLogin);
   if (!sender) return refuse(sender.error().refusal, sender.error().cause);
   rejections_ = made.rejections;
-  for (const RecordPlan& plan : made.records) unstored_.push_back(&plan);
-  std::map<std::string_view, std::string> denied;
-  if (form_.signal != Signal::metrics || !sender->access->allows_below(kToProduce, telemetry::kLogTopics))
-    for (const std::string& service : made.services)
-      if (!may_write(*sender, service)) denied.emplace(service, lacks_right_for(*sender->caller, service));
-  reject_services(denied);
+  admit_records(*sender);
   when_late_ = kNotStored;
   deadline_.set(kStoredWithin);
   store();
+}
+
+void ExportCall::admit_records(const BrokerLogin& sender) {
+  const broker::Access& rights = *sender.access;
+  const bool may_send_all = form_.signal == Signal::metrics && rights.allows_below(kToProduce, telemetry::kLogTopics);
+  std::map<std::string_view, std::string_view> staying;
+  std::map<std::string_view, std::string> denied;
+  for (const auto& [label, former] : cargo_->split.services) {
+    const bool stays = receiver_.former_labels_.stays(receiver_.desk_.logins.view(), rights, label, former);
+    if (!may_send_all && !may_send_for(rights, stays ? former : label))
+      denied.emplace(label, lacks_right_for(*sender.caller, label));
+    else if (stays)
+      staying.emplace(label, former);
+  }
+  for (RecordPlan& plan : cargo_->split.records) {
+    if (const auto found = staying.find(plan.service); found != staying.end()) plan.service = found->second;
+    unstored_.push_back(&plan);
+  }
+  reject_services(denied);
 }
 
 void ExportCall::reject_services(const std::map<std::string_view, std::string>& reasons) {

@@ -41,6 +41,7 @@ class ExportCall final : public web::Task, public RosterEntry {
   void hold(const web::Piece& piece);
   void refuse_as_large();
   void on_decoded(const base::Result<void>& decoded);
+  void admit_records(const BrokerLogin& sender);
   void reject_services(const std::map<std::string_view, std::string>& reasons);
   void publish();
   void on_delivery(const Delivery& delivery);

@@ -5,7 +5,7 @@
 namespace sluice::gateway::otlp {
 
 Receiver::Receiver(Desk& desk, Admission& admission, const FollowedKeys& auth, const ProblemSlot& broker_away)
-    : context_(desk.context), senders_(desk, admission, auth), broker_away_(broker_away) {
+    : context_(desk.context), desk_(desk), senders_(desk, admission, auth), broker_away_(broker_away) {
   for (const SignalNames& names : kSignals) figures_.try_emplace(std::string(names.word));
 }
 

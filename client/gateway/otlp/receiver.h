@@ -11,6 +11,7 @@
 #include "client/gateway/base/side_thread.h"
 #include "client/gateway/exports/split.h"
 #include "client/gateway/otlp/disk_watch.h"
+#include "client/gateway/otlp/former_labels.h"
 #include "client/gateway/otlp/topic_keeper.h"
 #include "client/gateway/routing/broker_logins.h"
 #include "client/gateway/targets/budget.h"
@@ -38,7 +39,9 @@ class Receiver {
   const Producer& producer();
 
   const Context& context_;
+  const Desk& desk_;
   BrokerLogins senders_;
+  FormerLabels former_labels_;
   const ProblemSlot& broker_away_;
   const Limits limits_{context_.options.bounds.otlp_request_bytes};
   /// Bodies have their own budget, so they never keep a decoded request from being stored.

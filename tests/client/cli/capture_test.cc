@@ -56,6 +56,20 @@ TEST(EntryCutter, AStackTraceIsOneEntry) {
   EXPECT_EQ(entries_of("{}\n  other\n"), (Entries{"{}", "  other"}));
 }
 
+TEST(EntryCutter, APanicOfGoIsOneEntryWithALevel) {
+  const std::string stack =
+      "goroutine 7 [running]:\nmain.(*Cart).pay(0x0, {0x4b, 0x2})\n\t/src/cart.go:9 +0x1d\n...3 frames elided...\n"
+      "created by main.main in goroutine 1\n\t/src/main.go:4 +0x2\n\ngoroutine 1 [chan "
+      "receive]:\nmain.main()\n\t/src/main.go:5";
+  for (const char* const head :
+       {"panic: runtime error: nil\n[signal SIGSEGV: code=0x1]\n\n", "fatal error: concurrent map writes\n\n",
+        "2026/01/02 10:00:00 http: panic serving 10.0.0.1:5: no stock\n"}) {
+    EXPECT_EQ(entries_of("up\n" + (head + stack) + "\nnext (1)\nf()\n"),
+              (Entries{"up", head + stack, "next (1)", "f()"}));
+    EXPECT_GE(severity_in_text(head + stack), telemetry::kError) << head;
+  }
+}
+
 TEST(EntryCutter, AnEntryIsDueSoonAfterItsLastLineAndNeverGrowsForLong) {
   using std::chrono::milliseconds;
   const EntryCutter::Time start;

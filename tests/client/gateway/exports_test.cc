@@ -3,6 +3,8 @@
 #include <google/protobuf/text_format.h>
 #include <gtest/gtest.h>
 
+#include <set>
+
 #include "client/gateway/exports/wire.h"
 #include "tests/client/gateway/checked_split.h"
 
@@ -93,7 +95,21 @@ TEST(Exports, LinesHaveTheirInstanceAndTheirHighestLevel) {
   EXPECT_EQ(
       lines(request(line("a", field_of(3, "ERROR")) + line("b", "\x10\x0d"), named) + request(line("c")) + request(""))
           .heads,
-      (Texts{"otlp_logs.my_shop a-1 level=17", "otlp_logs.shop - level=9"}));
+      (Texts{"otlp_logs.my_shop-ac9a9755 a-1 level=17", "otlp_logs.shop - level=9"}));
+}
+
+TEST(Exports, EachNameHasItsOwnLabel) {
+  using namespace telemetry;
+  std::set<std::string> labels;
+  for (const std::string& name : Texts{"a_b", "a.b", "a b", "a:b", "a/b", "заказы", "оплата", "a.", "a_",
+                                       times(63, "x"), times(64, "x"), times(65, "x"), times(60, "é"), ""}) {
+    const std::string label = service_label(name);
+    EXPECT_TRUE(labels.insert(label).second) << label;
+    EXPECT_EQ(service_label(label), label);
+    EXPECT_EQ(without_hash(label), former_label(name));
+  }
+  EXPECT_EQ(service_label("Shop.Cart"), "shop.cart");
+  EXPECT_EQ(service_label("A B"), service_label("a b"));
 }
 
 TEST(Exports, AResourceLosesItsCommandLineAndAnySecondName) {

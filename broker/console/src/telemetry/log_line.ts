@@ -1,6 +1,6 @@
 // A line of a log, the filter that it has to pass, and the order of lines. Pure.
 import type { StoredRecord } from "../types";
-import { LOG_TOPICS, SPAN_DIGITS, TRACE_DIGITS, compare } from "./names";
+import { LOG_TOPICS, SPAN_DIGITS, TRACE_DIGITS, compare, withoutHash } from "./names";
 import { type Attribute, Message, type Origin, readItems, unlessMalformed } from "./otlp";
 
 const LINE = { time: 1, severity: 2, severityText: 3, body: 5, attributes: 6, trace: 9, span: 10, observedTime: 11, event: 12 };
@@ -44,6 +44,8 @@ export interface Line extends Origin, LinePlace {
 }
 
 export interface LineFilter {
+  /** Labels; empty: any. */
+  services: string[];
   severity?: number;
   grep?: string;
   ignoreCase: boolean;
@@ -67,8 +69,15 @@ function messageOf(item: Message): string {
   return item.part(LINE.body).valueText() || item.text(LINE.event);
 }
 
+/** As `sluice logs` shows an instance: the usual id NAME-PORT becomes HOST:PORT, and a UUID its first part. */
+function shortLabel({ service, instance, host }: Origin): string {
+  const [, name, port] = /^(.*)-(\d{1,5})$/.exec(instance) ?? [];
+  if (host && name?.toLowerCase() === service) return `${host}:${port}`;
+  return instance.slice(0, /^[0-9a-f-]{36}$/.test(instance) ? 8 : 64);
+}
+
 function passes(item: Message, origin: Origin, { severity, grep, ignoreCase, version, instance, trace, linked = [], span }: LineFilter): boolean {
-  if ((version && origin.version !== version) || (instance && origin.instance !== instance && origin.host !== instance) || (severity && severityOf(item) < severity)) return false;
+  if ((version && origin.version !== version) || (instance && ![origin.instance, origin.host, shortLabel(origin)].includes(instance)) || (severity && severityOf(item) < severity)) return false;
   if ((trace && ![trace, ...linked].includes(item.id(LINE.trace, TRACE_DIGITS))) || (span && item.id(LINE.span, SPAN_DIGITS) !== span)) return false;
   if (!grep || (grep.length === TRACE_DIGITS && item.id(LINE.trace, TRACE_DIGITS) === grep)) return true;
   const has = (text: string): boolean => (ignoreCase ? text.toLowerCase().includes(grep.toLowerCase()) : text.includes(grep));
@@ -78,16 +87,20 @@ function passes(item: Message, origin: Origin, { severity, grep, ignoreCase, ver
 /** Returns the last matches of a record, or undefined if it is malformed. The topic names the service, because rights guard it. */
 export function linesOf(record: StoredRecord, filter: LineFilter, most: number): Line[] | undefined {
   const matches: [Message, Origin, LinePlace][] = [];
-  const service = record.topic.slice(LOG_TOPICS.length);
+  const ofTopic = record.topic.slice(LOG_TOPICS.length);
+  const wantsTopic = filter.services.length === 0 || filter.services.includes(ofTopic);
   let nth = 0;
   const take = (item: Message, origin: Origin): void => {
+    // Several services may share the topic of a former label.
+    const service = withoutHash(origin.service) === ofTopic ? origin.service : ofTopic;
     const place = { arrivalMs: record.timestamp_ms, service, offset: record.offset, nth: nth++ };
+    if (!wantsTopic && !filter.services.includes(service)) return;
     if ((!filter.before || byArrival(place, filter.before) < 0) && passes(item, origin, filter)) matches.push([item, origin, place]);
   };
   if (!readItems(record, take)) return undefined;
   return unlessMalformed(() => matches.slice(-most).map(([item, origin, place]) => ({
     ...origin, ...place,
-    key: `${placeText(place)} ${record.partition}`,
+    key: `${placeText(place)} ${ofTopic} ${record.partition}`,
     timeNs: item.time(LINE.time) || item.time(LINE.observedTime) || BigInt(record.timestamp_ms) * 1_000_000n,
     level: LEVELS[(severityOf(item) - 1) >> 2],
     text: messageOf(item),

@@ -7,7 +7,7 @@ import { count } from "../format";
 import type { Me, StoredRecord, Topic, TopicSums, Topics } from "../types";
 import { type Inquiry, wrongInput } from "./inquiry";
 import { LEVELS, type Line, type LineFilter, SEVERITIES, byArrival, linesOf, newestFirst, parsePlace, placeText } from "./log_line";
-import { LOG_TOPICS, SPAN_DIGITS, TRACE_DIGITS, recordId, serviceLabel, wholeId } from "./names";
+import { LOG_TOPICS, SPAN_DIGITS, TRACE_DIGITS, recordId, serviceLabel, wholeId, withoutHash } from "./names";
 import { MINUTE_MS, type Period, leftOut, orLastHour, parseCount, parsePeriod, reachText } from "./period";
 import { BackReader, Effort, SPENT, allOf, retentionGap, valueHas } from "./reading";
 import { findTraceIfAllowed, parseTraceId } from "./trace_search";
@@ -51,11 +51,11 @@ interface Reading {
   known: number[];
 }
 
-function lineFilterOf({ level, grep, ignore_case, version, instance, trace, span }: LogFilter): LineFilter {
+function lineFilterOf({ service, level, grep, ignore_case, version, instance, trace, span }: LogFilter): LineFilter {
   const severity = SEVERITIES.get(level?.toLowerCase() ?? "");
   if (level && !severity) throw wrongInput(`the levels are ${LEVELS.join(", ")}, not '${level}'`);
   if (span && !wholeId(span, SPAN_DIGITS)) throw wrongInput(`'${span}' is no id of a span, which has up to 16 hexadecimal digits`);
-  return { severity, grep, version, instance, ignoreCase: ignore_case === "true", trace: trace && parseTraceId(trace), span: span && wholeId(span, SPAN_DIGITS) };
+  return { services: servicesIn(service), severity, grep, version, instance, ignoreCase: ignore_case === "true", trace: trace && parseTraceId(trace), span: span && wholeId(span, SPAN_DIGITS) };
 }
 
 /**
@@ -109,7 +109,7 @@ export class LogSearch {
   }
 
   private get missing(): string[] {
-    return servicesIn(this.given.service).filter((service) => !this.services.includes(service));
+    return servicesIn(this.given.service).filter((service) => !this.services.includes(service) && !this.services.includes(withoutHash(service)));
   }
 
   private get cutMs(): number | undefined {
@@ -144,7 +144,8 @@ export class LogSearch {
     const all = list.items.filter(({ name }) => name.startsWith(LOG_TOPICS));
     this.services = all.map(({ name }) => name.slice(LOG_TOPICS.length)).sort();
     const readings: Reading[] = [];
-    for (const sums of all.filter(({ name }) => this.chosen.length === 0 || this.chosen.includes(name.slice(LOG_TOPICS.length)))) {
+    const labels = this.chosen.flatMap((label) => [label, withoutHash(label)]);
+    for (const sums of all.filter(({ name }) => labels.length === 0 || labels.includes(name.slice(LOG_TOPICS.length)))) {
       const known = this.sources.get(sums.id);
       if (known && known.sums.newest_ms === sums.newest_ms && known.sums.records === sums.records) continue;
       const source = known ?? (await this.join(sums, joined));
@@ -159,7 +160,7 @@ export class LogSearch {
     const topic = await this.inquiry.answer<Topic>("topic", { name: sums.name });
     const mayRead = !(topic instanceof ApiError) && topic.may_read;
     if (mayRead) joined.push(topic);
-    else if (this.given.service) await this.demand(sums.name);
+    else if (this.filter.services.includes(sums.name.slice(LOG_TOPICS.length))) await this.demand(sums.name);
     else this.gaps.add(`the topic ${sums.name} is left out: ${topic instanceof ApiError ? topic.message : "you may not read it"}`);
     const source = { sums, mayRead, lastOffsets: [] };
     this.sources.set(sums.id, source);
@@ -169,7 +170,7 @@ export class LogSearch {
   /** The broker chooses the records that may have a match, and the browser the lines in them. */
   private readersOf(topic: string, sinceMs: number): BackReader[] {
     const { severity, grep, ignoreCase, version, instance, trace, linked = [] } = this.filter;
-    const where = allOf(severity !== undefined && `header.level >= ${severity}`, version && valueHas(version), instance && valueHas(instance));
+    const where = allOf(severity !== undefined && `header.level >= ${severity}`, version && valueHas(version), instance && valueHas(instance.replace(/:\d+$/, "")));
     const [asked, period] = [{ topic, where, whole: true }, { ...this.period, sinceMs }];
     // A text may be the id of a trace, which a record has as bytes.
     const id = trace || (wholeId(grep ?? "", TRACE_DIGITS) === grep && grep);

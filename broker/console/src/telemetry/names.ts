@@ -6,14 +6,28 @@ export const SPAN_TOPIC = "otlp_spans";
 export const TRACE_DIGITS = 32;
 export const SPAN_DIGITS = 16;
 
-/** `service.name` as a part of a topic's name. */
-export function serviceLabel(name: string): string {
+export const MOST_NAME_BYTES = 1_024;
+
+/** The label of release 0.3, which has no hash. Stored records may still have it, for several services. */
+function formerLabel(name: string): string {
   let label = "";
   for (const character of [...name.slice(0, 126)].slice(0, 63)) {
     const separates = character === "." && label !== "" && !label.endsWith(".");
     label += separates || /[A-Za-z0-9-]/.test(character) ? character.toLowerCase() : "_";
   }
   return label.replace(/\.$/, "_") || "unknown_service";
+}
+
+/** The former label under which a reader may find more records, or else the label itself. */
+export const withoutHash = (label: string): string => /^(.{63}|.*_.*)-[0-9a-f]{8}$/.exec(label)?.[1] ?? label;
+
+/** `service.name` as a part of a topic's name. A name that has to change gets its FNV-1a hash. */
+export function serviceLabel(name: string): string {
+  const [stem, lower] = [formerLabel(name), name.replace(/[A-Z]/g, (letter) => letter.toLowerCase())];
+  if (!name || stem === lower) return stem;
+  if (withoutHash(name) === formerLabel(withoutHash(name))) return name;
+  const hash = new TextEncoder().encode(lower).subarray(0, MOST_NAME_BYTES).reduce((sum, byte) => Math.imul(sum ^ byte, 16_777_619), 2_166_136_261);
+  return `${stem}-${(hash >>> 0).toString(16).padStart(8, "0")}`;
 }
 
 /** Adds the leading zeros, which some tools leave out. A text that is no id gives "". */

@@ -2,7 +2,7 @@
 // A field is decoded only when it is asked for, and the work is linear in a record's size. Pure.
 import type { StoredRecord } from "../types";
 import { Reader, bytesOf, floatJson, hexOf } from "../values/bytes";
-import { serviceLabel, wholeId } from "./names";
+import { MOST_NAME_BYTES, serviceLabel, wholeId } from "./names";
 
 const WIRE = { varint: 0, fixed64: 1, length: 2, fixed32: 5 };
 const FRAME = { resources: 1, resource: 1, attributes: 1, scopes: 2, items: 2 };
@@ -129,8 +129,8 @@ export interface Origin {
 
 function originOf(resource: Message): Origin {
   const texts = new Map(resource.map(FRAME.attributes, (pair) => [pair.text(PAIR.key), pair.part(PAIR.value)]));
-  const text = (key: string): string => texts.get(key)?.text(VALUE.string, MOST_ORIGIN_BYTES) ?? "";
-  return { service: serviceLabel(text("service.name")), version: text("service.version"), instance: text("service.instance.id"), host: text("host.name") };
+  const text = (key: string, most = MOST_ORIGIN_BYTES): string => texts.get(key)?.text(VALUE.string, most) ?? "";
+  return { service: serviceLabel(text("service.name", MOST_NAME_BYTES)), version: text("service.version"), instance: text("service.instance.id"), host: text("host.name") };
 }
 
 export const resourceAttributes = (resource: Message): Attribute[] => resource.attributes(FRAME.attributes);

@@ -2,7 +2,7 @@
 import { count } from "../format";
 import type { StoredRecord, Topic } from "../types";
 import { type Inquiry, wrongInput } from "./inquiry";
-import { SPAN_TOPIC, TRACE_DIGITS, compare, serviceLabel, wholeId } from "./names";
+import { SPAN_TOPIC, TRACE_DIGITS, compare, headerOf, serviceLabel, wholeId, withoutHash } from "./names";
 import { readItems } from "./otlp";
 import { MINUTE_MS, type Period, leftOut, orLastHour, parseCount, parseDuration, parsePeriod, reachText } from "./period";
 import { BackReader, Effort, SPENT, allOf, retentionGap, valueHas } from "./reading";
@@ -39,12 +39,17 @@ export interface TraceList {
 function conditionsOf({ service, version, errors, slower }: TraceFilter): string | null {
   const slowerMs = slower ? parseDuration(slower) : 0;
   if (slowerMs === undefined) throw wrongInput(`'Slower than' takes a duration such as 500ms or 2s, not '${slower}'`);
-  return allOf(service && `header.service = "${serviceLabel(service)}"`, errors === "true" && "header.error = true", slower && `header.ms > ${slowerMs}`, version && valueHas(version));
+  const label = serviceLabel(service ?? "");
+  const ofService = label === withoutHash(label) ? `header.service = "${label}"` : `header.service ~ "^(?:${label}|${withoutHash(label)})$"`;
+  return allOf(service && ofService, errors === "true" && "header.error = true", slower && `header.ms > ${slowerMs}`, version && valueHas(version));
 }
 
-function hasVersion(record: StoredRecord, version: string): boolean {
-  let has = false;
-  readItems(record, (_, origin) => (has ||= origin.version === version));
+/** Several services may share a former label in the header. */
+function hasOrigin(record: StoredRecord, { service, version }: TraceFilter): boolean {
+  const label = service && serviceLabel(service);
+  const hasLabel = !label || headerOf(record, "service") === label;
+  let has = hasLabel && !version;
+  if (!has) readItems(record, (_, origin) => (has ||= (!version || origin.version === version) && (hasLabel || origin.service === label)));
   return has;
 }
 
@@ -82,7 +87,7 @@ export async function listTraces(inquiry: Inquiry, filter: TraceFilter): Promise
     for (const record of await reader.step(effort)) {
       const trace = wholeId(record.key ?? "", TRACE_DIGITS);
       if (!trace || trace !== record.key) withoutId++;
-      else if (record.value_bytes && (!filter.version || hasVersion(record, filter.version))) arrivals.set(trace, Math.max(arrivals.get(trace) ?? 0, record.timestamp_ms));
+      else if (record.value_bytes && hasOrigin(record, filter)) arrivals.set(trace, Math.max(arrivals.get(trace) ?? 0, record.timestamp_ms));
     }
   const newest = [...arrivals].sort((one, other) => other[1] - one[1]).slice(0, wanted);
   const [newestMs, oldestMs] = [newest[0]?.[1] ?? 0, newest.at(-1)?.[1] ?? 0];
