@@ -90,6 +90,8 @@ std::vector<std::string> gaps_in(const std::vector<Stretch>& read, std::uint64_t
   for (const Stretch& stretch : read) {
     const std::string& topic = stretch.partition.topic;
     if (stretch.is_cut) whole_since_ms[topic] = std::max(whole_since_ms[topic], stretch.oldest_ms);
+    if (stretch.lacks_others)
+      gaps.push_back(fmt::format("some partitions of {} were not searched; see `sluice status`", topic));
     if (stretch.is_damaged) gaps.push_back(fmt::format("some records of {} are damaged; see `sluice status`", topic));
   }
   for (const auto& [topic, since_ms] : whole_since_ms)

@@ -24,6 +24,7 @@ struct Stretch {
   bool uncommitted = false;
   bool is_cut = false;                          ///< retention has deleted records that the search wanted
   bool is_damaged = false;                      ///< some records could not be read
+  bool lacks_others = false;                    ///< other partitions may have wanted records, and were not served
   std::int64_t oldest_ms = -1, newest_ms = -1;  ///< of the records that were read; -1: none was
 };
 

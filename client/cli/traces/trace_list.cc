@@ -127,8 +127,9 @@ Result<TraceList> list_traces(const Lookup& lookup, const TraceFilter& filter, P
   if (!summaries) return summaries.error();
   TraceList list{std::move(*summaries), gaps_in(*stretches, unreadable)};
   if (const std::size_t hidden = newest.ids().size() - list.traces.size(); hidden != 0)
-    list.notes.push_back(fmt::format("left out {} that a look-up does not find; partitions may have been added to {}",
-                                     count_of(hidden, "trace"), telemetry::kSpanTopic));
+    list.notes.push_back(
+        fmt::format("left out {} that a look-up does not find; another writer has chosen their partitions of {}",
+                    count_of(hidden, "trace"), telemetry::kSpanTopic));
   list.notes.push_back(
       newest.is_cut()
           ? fmt::format("the limit of {} has cut the list; looked back to {}; --count or --until shows older ones",

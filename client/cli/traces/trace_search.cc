@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <tuple>
+#include <utility>
 
 #include "client/telemetry/topics.h"
 #include "protocol/base/partitioner.h"
@@ -81,6 +82,29 @@ class SpanCollector {
   std::uint64_t unreadable_ = 0, spans_left_out_ = 0, traces_left_out_ = 0;
 };
 
+/// Finds the records that these traces may have from a time when the topic had fewer partitions. They are older than the last
+/// partition's oldest record. So there are few or none if the topic has never grown.
+Result<std::vector<Stretch>> stretches_before_growth(const Lookup& lookup, std::vector<TopicPartition> partitions,
+                                                     const TraceIds& traces, const std::set<std::int32_t>& read,
+                                                     Period period) {
+  std::set<std::int32_t> earlier;
+  for (const std::string& trace : traces)
+    for (std::int32_t count = 1; std::cmp_less(count, partitions.size()); ++count)
+      if (const std::int32_t partition = partition_of_key(trace, count); !read.contains(partition))
+        earlier.insert(partition);
+  if (earlier.empty()) return std::vector<Stretch>();
+  const auto oldest = lookup.client.admin().offsets({{partitions.back(), Position::time(0)}}, lookup.timeout).get();
+  if (!oldest) return oldest.error();
+  if (oldest->front().error) return *oldest->front().error;
+  // A gateway may have heard late of new partitions. A topic with the usual number has hardly grown, and must stay fast.
+  const bool is_usual = partitions.size() == telemetry::topic_spec(telemetry::kSpanTopic).partitions;
+  if (const std::int64_t oldest_ms = oldest->front().timestamp_ms; oldest_ms >= 0)
+    period.until_ms = std::min(period.until_ms.value_or(INT64_MAX),
+                               std::min(oldest_ms, INT64_MAX / 2) + (is_usual ? 0 : 5 * kMinuteMs));
+  std::erase_if(partitions, [&](const TopicPartition& one) { return !earlier.contains(one.partition); });
+  return stretches_in(lookup, partitions, period);
+}
+
 }  // namespace
 
 Result<std::vector<Stretch>> read_traces(const Lookup& lookup, const TraceIds& traces, Period period,
@@ -90,6 +114,7 @@ Result<std::vector<Stretch>> read_traces(const Lookup& lookup, const TraceIds& t
   std::set<std::int32_t> wanted;
   for (const std::string& trace : traces)
     wanted.insert(partition_of_key(trace, static_cast<std::int32_t>(partitions->size())));
+  auto earlier = stretches_before_growth(lookup, *partitions, traces, wanted, period);
   std::erase_if(*partitions, [&](const TopicPartition& one) { return !wanted.contains(one.partition); });
   auto stretches = stretches_in(lookup, *partitions, period);
   if (!stretches) return stretches;
@@ -98,6 +123,11 @@ Result<std::vector<Stretch>> read_traces(const Lookup& lookup, const TraceIds& t
   };
   for (Stretch& stretch : *stretches)
     if (const auto read = read_range(lookup, stretch, stretch.range, take_wanted); !read) return read.error();
+  // A partition that is not served costs only the spans that it may have.
+  bool is_whole = bool(earlier);
+  for (std::size_t nth = 0; is_whole && nth < earlier->size(); ++nth)
+    is_whole = bool(read_range(lookup, (*earlier)[nth], (*earlier)[nth].range, take_wanted));
+  if (!is_whole && !stretches->empty()) stretches->front().lacks_others = true;
   return stretches;
 }
 

@@ -68,7 +68,7 @@ async function summariesOf(inquiry: Inquiry, topic: Topic, traces: string[], per
     if (span.endNs > summary.endNs) summary.endNs = span.endNs;
   };
   await readTraces(inquiry, topic, traces, period, effort, (record) => (unreadable += Number(!readSpans(record, add))));
-  const missing = leftOut(traces.length - summaries.size, "trace", ` that a look-up does not find; partitions may have been added to ${SPAN_TOPIC}`);
+  const missing = leftOut(traces.length - summaries.size, "trace", ` that a look-up does not find; another writer has chosen their partitions of ${SPAN_TOPIC}`);
   return {
     traces: [...summaries.values()].sort((one, other) => compare(other.startNs, one.startNs)),
     gaps: [...(effort.isSpent ? [SPENT + ", so traces or spans are missing"] : missing), ...leftOut(unreadable, "record", " in an unknown form")],

@@ -1,15 +1,18 @@
-// Finds the spans of traces. The key of a record is its trace's id, so a trace lies in one partition of `otlp_spans`.
+// Finds the spans of traces. The key of a record is its trace's id, so a trace lies in one partition of `otlp_spans`, unless
+// the topic has grown.
 import { ApiError } from "../api";
 import { number } from "../format";
 import type { StoredRecord, Topic } from "../types";
 import { type Inquiry, wrongInput } from "./inquiry";
 import { SPAN_TOPIC, TRACE_DIGITS, compare, headerOf, partitionOfTrace, typedTraceId, wholeId } from "./names";
-import { type Period, leftOut } from "./period";
+import { MINUTE_MS, type Period, leftOut } from "./period";
 import { BackReader, Effort, SPENT, retentionGap } from "./reading";
 import { MOST_LINKS, type Span, msOf, readSpans, tookMs } from "./span";
 import { grouped } from "./trace_tree";
 
 const MOST_SPANS = 10_000;
+const USUAL_PARTITIONS = 16;
+const KEYS_AT_ONCE = 20;
 const MOST_LINKED_TRACES = 20;
 
 export function parseTraceId(text: string): string {
@@ -28,13 +31,28 @@ export async function spanTopic(inquiry: Inquiry): Promise<Topic | undefined> {
   return undefined;
 }
 
+/** Records up to this time may lie where fewer partitions have put them. The rule is that of client/cli/traces/trace_search.cc. */
+async function latestGrowthMs(inquiry: Inquiry, { name, partitions }: Topic): Promise<number> {
+  const { partition, start, end } = partitions[partitions.length - 1];
+  if (start === end) return Infinity;
+  const oldest = await inquiry.attempt<StoredRecord>("record", { topic: name, partition, offset: start, instead: "next" });
+  return oldest instanceof ApiError ? Infinity : oldest.timestamp_ms + (partitions.length === USUAL_PARTITIONS ? 0 : 5 * MINUTE_MS);
+}
+
 /** Passes the records of these traces to `take`, until the effort is spent. */
 export async function readTraces(inquiry: Inquiry, topic: Topic, traces: string[], period: Period, effort: Effort, take: (record: StoredRecord) => void): Promise<void> {
-  for (const [partition, own] of grouped(traces, (trace) => partitionOfTrace(trace, topic.partitions.length))) {
-    const where = own.length === 1 ? `key = "${own[0]}"` : `key ~ "^(?:${own.join("|")})$"`;
-    const reader = new BackReader(inquiry, { topic: topic.name, partition, where, whole: true, limit: 500 }, period);
-    while (!reader.isDone && !effort.isSpent) (await reader.step(effort)).forEach(take);
-  }
+  const read = async (keys: string[], partition: number | null, within: Period, wants: (record: StoredRecord) => boolean): Promise<void> => {
+    const where = keys.length === 1 ? `key = "${keys[0]}"` : `key ~ "^(?:${keys.join("|")})$"`;
+    const reader = new BackReader(inquiry, { topic: topic.name, partition, where, whole: true, limit: 500 }, within);
+    while (!reader.isDone && !effort.isSpent) (await reader.step(effort)).filter(wants).forEach(take);
+  };
+  const partitionOf = (trace: string): number => partitionOfTrace(trace, topic.partitions.length);
+  for (const [partition, own] of grouped(traces, partitionOf)) await read(own, partition, period, () => true);
+  if (traces.length === 0) return;
+  const untilMs = Math.min(period.untilMs ?? Infinity, await latestGrowthMs(inquiry, topic));
+  if (untilMs < (period.sinceMs ?? 0)) return;
+  const before = { ...period, untilMs: isFinite(untilMs) ? untilMs : undefined };
+  for (let at = 0; at < traces.length; at += KEYS_AT_ONCE) await read(traces.slice(at, at + KEYS_AT_ONCE), null, before, (record) => record.partition !== partitionOf(record.key ?? ""));
 }
 
 export interface FoundTrace {
