@@ -3,6 +3,7 @@
 import argparse
 import collections
 import itertools
+import json
 import os
 import subprocess
 import sys
@@ -12,7 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import bench_servers as servers
 from bench_figures import Figure, Table
-from bench_gateway_site import CONNECTIONS, Server, Site, await_forwarding, cpu_seconds, get, require, resident_kib, versions, wrk
+from bench_gateway_site import BODY, CONNECTIONS, Server, Site, await_forwarding, cpu_seconds, get, require, resident_kib, versions, wrk
 from bench_gateway_streams import EVENT_BYTES, Audience, allow_files, read_until
 from broker import wait_until
 from certificates import make_pair, trusting
@@ -114,6 +115,23 @@ class Rows:
             if nth:
                 self.add("durable POSTs", "records/s", 0.5, load["requests"] / load["seconds"], "the library", library["per_second"])
 
+    def webhooks(self, site: Site) -> None:
+        site.start()
+        url = f"http://127.0.0.1:{site.backend()}/"
+        site.gateway("--no-access-log", "--webhook-allow", "127.0.0.1")
+        for name, flags in (("posted", ""), ("skipped", "--key rare")):
+            queue, count = f"sluice-gateway.webhook.{name}", int(10_000 * self.seconds)
+            site.cli("topic", "create", name, "--partitions", "1")
+            site.cli("gateway", "webhook", "add", name, "--topic", name, "--url", url, *flags.split())
+            for nth in range(self.rounds + 1):
+                begun = time.perf_counter()
+                subprocess.run([site.build / "sluice", "produce", name, "--broker", site.line], input=f"{BODY}\n" * count, text=True, check=True)
+                while json.loads(site.cli("queue", "describe", queue, "--output", "json"))["done"] < (nth + 1) * count:
+                    require(time.perf_counter() < begun + 100 * self.seconds + 30, "the webhook does not finish its jobs")
+                    time.sleep(0.05)
+                if nth:
+                    self.add(f"records {name} by one webhook", "records/s", None, count / (time.perf_counter() - begun))
+
     def fan_out(self, server: Server, with_tls: bool) -> tuple[list[float], float]:
         """Returns each round's events a CPU second, and the KiB of a stream. It ends the server."""
         tls, rates = trusting(), []
@@ -180,7 +198,7 @@ class Rows:
         return times
 
 
-ROWS = ["forward", "token", "durable", "streams", "tls", "changes"]
+ROWS = ["forward", "token", "durable", "webhooks", "streams", "tls", "changes"]
 
 
 def run(options: argparse.Namespace) -> Table:
