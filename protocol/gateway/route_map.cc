@@ -79,6 +79,18 @@ RouteMap::Found RouteMap::hidden_by(const Place& place,
   return hidden;
 }
 
+RouteMap::Found RouteMap::displaced_by(const Place& place) const {
+  Found found;
+  if (!place.methods.empty()) found = serving(place.host, place.path);
+  std::erase_if(found, [](const auto* sharer) { return !sharer->second->place.methods.empty(); });
+  if (!found.empty()) return found;
+  if (place.path != "/") found = serving(place.host, place.path.substr(0, place.path.rfind('/')));
+  if (place.host.empty() || (!found.empty() && !found.front()->second->place.host.empty())) return found;
+  found = hidden_by(place, [&](const auto* other) { return !same_word(other->second->place.path, place.path); });
+  std::ranges::copy(serving({}, place.path), std::back_inserter(found));
+  return found;
+}
+
 void find_overlaps(const RouteClaims& before, const RouteClaims& changes, const OverlapSink& take) {
   RouteClaims after;  // only routes with a host need it
   if (std::ranges::any_of(changes, [](const auto& one) { return one.second && !one.second->place.host.empty(); })) {

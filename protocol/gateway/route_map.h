@@ -46,6 +46,8 @@ class RouteMap {
   /// The routes without a host, at or below this place of the map, whose calls it gets on its host.
   /// `matters` spares the look-ups for the other routes.
   Found hidden_by(const Place& place, const std::function<bool(const RouteClaims::value_type*)>& matters) const;
+  /// The routes that would get calls of this place of the map if it had no route.
+  Found displaced_by(const Place& place) const;
 
  private:
   std::map<std::string, Found, std::less<>> places_;  ///< by `HOST/PATH/` in lower case

@@ -87,7 +87,33 @@ std::vector<ItemReview::Finding> ItemReview::unentitled(const AuthView& auth) co
                      is_gone ? "" : fmt::format("give the right with `{}`, ", denial.command), item.kind, item.name,
                      gateway::Names{std::string(item.set)}.flag())});
   }
+  add_taken(auth, all);
   return all;
+}
+
+void ItemReview::add_taken(const AuthView& auth, std::vector<Finding>& all) const {
+  const gateway::RouteMap map(claims_);
+  for (const auto& [key, one] : authored_) {
+    const gateway::ItemKey item = gateway::ItemKey::parse(key).value_or(gateway::ItemKey());
+    const std::string name(item.name), user = one.principal.substr(kUserPrefix.size());
+    if (!item.is_route() || runs_set(auth.access_of(user), item.set)) continue;
+    for (const auto* const other : map.displaced_by(claims_.at(name)->place)) {
+      if (all.size() == kMostFindings) return;
+      // Every route lies below a public site, also those that came first.
+      if (other->second->place.path == "/" && other->second->allow.empty() && !taking_over_.contains(name)) continue;
+      const auto known = authored_.find(item.prefix() + other->first);
+      if (known != authored_.end() && known->second.principal == one.principal) continue;
+      const ItemTarget needed{{Resource::config, Operation::alter}, item.prefix() + other->first};
+      if (needed.missing_in(auth.access_of(user)).empty() || has_right_by_a_role(auth, one.principal, needed)) continue;
+      all.push_back(
+          {"route_taken",
+           fmt::format("{} takes calls of the route {}: its author {} may not change that route", item.text(),
+                       gateway::quote(other->first), one.principal),
+           fmt::format(
+               "Remove it, or approve it as a user who may change both: sluice gateway route set {} --take-over{}",
+               name, gateway::Names{std::string(item.set)}.flag())});
+    }
+  }
 }
 
 std::vector<ItemReview::Finding> ItemReview::opened() const {

@@ -28,7 +28,7 @@ class ItemReview {
   struct Finding {
     std::string code, text, advice;
   };
-  /// Of each code.
+  /// Of each list.
   static constexpr std::size_t kMostFindings = 100;
 
   void set(const std::string& key, std::string_view value, const std::string& by, std::uint64_t flags);
@@ -36,6 +36,7 @@ class ItemReview {
 
   /// Items that were written without a login have no author.
   bool has_authors() const { return !authored_.empty(); }
+  /// The items whose authors lack the right on their target, or on a route whose calls they take.
   std::vector<Finding> unentitled(const AuthView& auth) const;
   std::vector<Finding> opened() const;
 
@@ -44,6 +45,8 @@ class ItemReview {
     std::string principal;
     ItemTarget target;
   };
+  void add_taken(const AuthView& auth, std::vector<Finding>& all) const;
+
   std::map<std::string, Authored> authored_;  ///< by key
   gateway::RouteClaims claims_;
   std::set<std::string> taking_over_;  ///< names of routes

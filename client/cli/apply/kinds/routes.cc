@@ -87,6 +87,22 @@ void check_overlaps(Plan& plan, const gateway::RouteClaims& before, const gatewa
   });
 }
 
+/// An owner learns of each foreign route that takes calls of its own, whichever came first.
+void warn_of_taken_calls(Plan& plan, const StoredRoutes& routes) {
+  const gateway::RouteClaims claims = claims_of(routes);
+  const gateway::RouteMap map(claims);
+  for (const auto& [name, claim] : claims) {
+    if (!claim || plan.files.things.contains(id_of(kRoute, name))) continue;
+    for (const auto* const own : map.displaced_by(claim->place)) {
+      if (plan.findings.warnings.size() >= Findings::kMostMistakes) return;
+      if (const Place* const line = find_in(plan.files.things, id_of(kRoute, own->first)))
+        plan.findings.warnings.push_back(
+            {*line, fmt::format("the route {} at {}{} is not in the files, and takes calls of '{}'",
+                                gateway::quote(name), claim->place.host, claim->place.path, own->first)});
+    }
+  }
+}
+
 /// The users, roles and issuers as the plan leaves them; nullopt: the caller may not read them.
 std::optional<AuthRows> planned_callers(const Plan& plan) {
   using namespace broker::auth_key;
@@ -168,6 +184,7 @@ class RouteSection final : public Section {
     for (const auto& [set, routes] : sets) check_places(plan, routes, changed);
     for (const auto& [set, claims] : changes) check_overlaps(plan, before[set], claims);
     if (plan.options.dry_run) warn_of_unknown_callers(plan, wanted_, changed);
+    for (const auto& [set, routes] : sets) warn_of_taken_calls(plan, routes);
     check_set_sizes(plan, kRoute, *stored, gateway::kMostRoutes);
     return {};
   }
