@@ -1,4 +1,5 @@
 """Five nodes share the replicas. All of them serve every feature, and tell the same figures or call them unknown."""
+import base64
 import contextlib
 import itertools
 import json
@@ -49,6 +50,7 @@ class Services(SpreadTest, ConsoleSetUp):
         self.check_queue()
         self.check_views_locks_requests_and_gateways()
         self.check_changes()
+        self.check_colliding_routes()
         self.check_without_a_leader()
 
     def eventually(self, look, wanted):
@@ -196,6 +198,18 @@ class Services(SpreadTest, ConsoleSetUp):
         self.node = self.lacking("t", 0)
         self.eventually(lambda: self.work_off("t", "mailer", status=65) or self.told("queue", "describe", "mailer")["dead"], sum(ENDS))
         self.everywhere(lambda: len(self.told("queue", "peek", "mailer", "--dead", "--count", "100")), sum(ENDS))
+
+    def check_colliding_routes(self):
+        def add(path, nth):
+            api, key, route = self.api_of(self.nodes[nth]), f"sluice-gateway-race/route/{path}{nth}", json.dumps({"path": f"/{path}", "check": True, "public": True})
+            steps = json.dumps([{"KV": {"Verb": "cas", "Key": key, "Value": base64.b64encode(route.encode()).decode()}}])
+            answer = api.ask("PUT", "/v1/txn", steps) if nth % 2 else api.ask("PUT", f"/v1/kv/{key}?cas=0", route)
+            self.assertNotIn(b".sluice", answer.body)
+            return answer.status
+        with ThreadPoolExecutor(5) as pool:
+            self.assertEqual(list(pool.map(add, "abcde", range(5))), [200] * 5)
+            self.assertEqual(sorted(pool.map(add, "xxxxx", range(5))), [200] + [400] * 4)
+        self.assertNotIn(b".sluice", self.ok("consume", "_config", "--format", "json").out)
 
     def check_views_locks_requests_and_gateways(self):
         self.start("reply", "orders.price", "--command", "printf 7")
