@@ -101,7 +101,7 @@ int run_sandbox(Session& session, const SandboxOptions& given) {
   if (!client) return session.complain("cannot reach the sandbox's broker", client.error());
   const AuthTable auth(*client, session.timeout());
   SandboxVariables variables = sandbox_variables(node);
-  int status = files ? apply_files(session, *client, *files, {.quiet = true}) : kDone;
+  int status = files ? apply_files(session, *client, *files, {.quiet = true, .take_over = true}) : kDone;
   if (status == kDone && user) status = add_sandbox_logins(session, auth, *user, variables);
   if (status != kDone) return status;
   return report_on_sandbox(session, node, auth, run_in_sandbox(session, node, given.command, std::move(variables)));
