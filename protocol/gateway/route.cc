@@ -8,29 +8,18 @@ namespace sluice::gateway {
 namespace {
 
 JsonForm form_of(Route& route) {
-  return {{"path", &route.place.path},
-          {"host", &route.place.host},
-          {"methods", &route.place.methods},
-          {"service", &route.service},
-          {"request", &route.request},
-          {"publish", &route.publish},
-          {"stream", &route.stream},
-          {"check", &route.check},
-          {"strip", &route.strip},
-          {"sticky", &route.sticky},
-          {"key", &route.key},
-          {"headers", &route.headers},
-          {"deadline_ms", &route.deadline_ms},
-          {"replay_ms", &route.replay_ms},
-          {"max_body_bytes", &route.max_body_bytes},
-          {"public", &route.is_public},
-          {"allow", &route.allow},
-          {"scopes", &route.scopes},
-          {"origins", &route.origins},
-          {"cookie", &route.cookie},
-          {"limits", &route.limits},
-          {"quotas", &route.quotas},
-          {"meter", &route.meter}};
+  return {{"path", &route.place.path},       {"host", &route.place.host},
+          {"methods", &route.place.methods}, {"service", &route.service},
+          {"request", &route.request},       {"publish", &route.publish},
+          {"stream", &route.stream},         {"check", &route.check},
+          {"strip", &route.strip},           {"sticky", &route.sticky},
+          {"affinity", &route.affinity},     {"key", &route.key},
+          {"headers", &route.headers},       {"deadline_ms", &route.deadline_ms},
+          {"replay_ms", &route.replay_ms},   {"max_body_bytes", &route.max_body_bytes},
+          {"public", &route.is_public},      {"allow", &route.allow},
+          {"scopes", &route.scopes},         {"origins", &route.origins},
+          {"cookie", &route.cookie},         {"limits", &route.limits},
+          {"quotas", &route.quotas},         {"meter", &route.meter}};
 }
 
 /// Finds the text behind `"name":` in a value that may be no JSON.

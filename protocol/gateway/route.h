@@ -27,7 +27,7 @@ struct Route {
   std::string service = {}, request = {}, publish = {}, stream = {};
   bool check = false;
 
-  bool strip = false, sticky = false;
+  bool strip = false, sticky = false, affinity = false;
   std::string key = {};
   std::vector<std::string> headers = {};
   std::int64_t deadline_ms = 0, replay_ms = 0, max_body_bytes = 0;

@@ -102,6 +102,7 @@ Checked check_target_flags(Route& route) {
   const std::pair<bool, std::string_view> flaws[] = {
       {route.strip && !calls, "--strip needs --service or --request"},
       {route.sticky && !calls, "--sticky needs --service or --request"},
+      {route.affinity && route.service.empty(), "--affinity needs --service"},
       {route.deadline_ms != 0 && !calls, "--deadline needs --service or --request"},
       {route.deadline_ms < 0 || route.deadline_ms > kDayMs / 24, "--deadline takes up to 1h"},
       {!route.key.empty() && route.publish.empty() && route.stream.empty(), "--key needs --publish or --stream"},

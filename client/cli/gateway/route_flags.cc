@@ -41,6 +41,7 @@ std::vector<RouteField> fields_of(gateway::Route& route) {
       {"method", "METHOD", "take only calls with this method", &route.place.methods},
       {"strip", "", "remove the route's path from the path that the target gets", &route.strip},
       {"sticky", "", "keep each caller in one part of the service's split", &route.sticky},
+      {"affinity", "", "keep each caller at one instance (sticky sessions)", &route.affinity},
       {"deadline", "DURATION", "the answer must begin within this time [30s]", &route.deadline_ms},
       {"key", "TEMPLATE", "the records' key, with one of {sub}, {claim.NAME}, {query.NAME} and {path}", &route.key},
       {"replay", "DURATION", "a stream may resume so far back [1h]", &route.replay_ms},

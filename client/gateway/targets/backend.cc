@@ -84,8 +84,8 @@ const std::shared_ptr<MeshIdentity>& Backend::identity() {
   return identity_;
 }
 
-Result<Choice> Backend::pick(const std::string& key, const std::vector<Endpoint>& except) const {
-  PickOptions wishes{.key = key, .except = except, .mesh = true};
+Result<Choice> Backend::pick(const std::string& key, const std::vector<Endpoint>& except, bool affinity) const {
+  PickOptions wishes{.key = key, .except = except, .mesh = true, .affinity = affinity};
   for (const auto& entry : grpc_only_) wishes.except.push_back(entry.second);
   Result<Choice> chosen = service_.pick(wishes);
   if (chosen || chosen.error().code != ErrorCode::not_found || grpc_only_.empty()) return chosen;

@@ -23,7 +23,7 @@ class Backend {
   bool is_ready() const { return is_ready_; }
   /// Chooses by the service's policy, and leaves out the instances that speak only gRPC.
   /// Errors: unsupported (only these are up), and those of Service::pick().
-  Result<Choice> pick(const std::string& key, const std::vector<Endpoint>& except) const;
+  Result<Choice> pick(const std::string& key, const std::vector<Endpoint>& except, bool affinity = false) const;
   const std::shared_ptr<MeshIdentity>& identity();
   /// A call has found an instance that the gateway must not call. The problem lasts for some seconds.
   void report(Problem problem);

@@ -36,7 +36,12 @@ class Forwarding final : public web::Task, web::Call::Events, MeshIdentity::Wait
       : visit_(visit), targets_(targets), backend_(backend), budget_(budget), call_(targets.pool, *this) {
     ++backend.calls_under_way;
     budget.count_call(targets.context.clock.steady());
-    if (visit.route->given.sticky) key_ = visit.caller_name();
+    const Route& route = visit.route->given;
+    // On a public route, only some calls of a session may have a credential.
+    if (route.affinity && route.is_public)
+      key_ = visit.remote.address_text;
+    else if (route.affinity || route.sticky)
+      key_ = visit.caller_name();
   }
   ~Forwarding() override { leave_count(); }
 
@@ -54,8 +59,12 @@ class Forwarding final : public web::Task, web::Call::Events, MeshIdentity::Wait
   static constexpr Millis kUsualDeadline = std::chrono::seconds(30);
   using Stage = web::CallFailure::Stage;
 
+  Result<Choice> pick(const std::vector<Endpoint>& except) const {
+    return backend_.pick(key_, except, visit_.route->given.affinity);
+  }
+
   void choose() {
-    Result<Choice> chosen = backend_.pick(key_, {});
+    Result<Choice> chosen = pick({});
     if (!chosen) return lack_instance(chosen.error());
     const web::Length length = visit_.request().length;
     if ((chosen->policy.retry || !chosen->server_name.empty()) && length.value_or(0) <= KeptBody::kMostBytes)
@@ -223,10 +232,11 @@ class Forwarding final : public web::Task, web::Call::Events, MeshIdentity::Wait
   bool retry(Stage stage, const std::string& why) {
     if (failed_.size() == kMostRetries || !backend_.is_ready() || !kept_.is_whole()) return false;
     failed_.push_back({.host = choice_.host, .port = choice_.port});
-    Result<Choice> other = backend_.pick(key_, failed_);
+    // One broken connection is no reason to leave the instance that has the caller's session.
+    const bool stays = visit_.route->given.affinity && stage == Stage::waiting && failed_.size() == 1;
+    Result<Choice> other = stays ? pick({}) : pick(failed_);
     // The only instance may have closed an idle connection.
-    if (!other && stage == Stage::waiting && (failed_.size() == 1 || choice_.policy.retry))
-      other = backend_.pick(key_, {});
+    if (!other && stage == Stage::waiting && (failed_.size() == 1 || choice_.policy.retry)) other = pick({});
     if (!other || !budget_.take_retry(targets_.context.clock.steady())) return false;
     visit_.retried_from.push_back({choice_.version, choice_.id, why});
     call_.cancel();
