@@ -1,5 +1,6 @@
 #include "client/telemetry/trace_context.h"
 
+#include <algorithm>
 #include <cstdlib>
 
 #include "protocol/base/utf8.h"
@@ -45,16 +46,23 @@ std::optional<std::string> whole_id(std::string_view hex, std::size_t digits) {
   return id.insert(0, digits - id.size(), '0');
 }
 
-std::optional<TraceParent> parse_traceparent(std::string_view text) {
-  constexpr std::size_t kSize = 55;
+bool is_traceparent(std::string_view text) {
+  constexpr std::string_view kZeros = "00-00000000000000000000000000000000-0000000000000000-00";
   // A later version may append parts.
-  if (text.size() > kSize && !text.starts_with("00") && text[kSize] == '-') text = text.substr(0, kSize);
-  if (text.size() != kSize || text[2] != '-' || text[35] != '-' || text[52] != '-') return std::nullopt;
-  if (text.starts_with("ff") || !is_lower_hex(text.substr(0, 2)) || !is_lower_hex(text.substr(53))) return std::nullopt;
-  const auto trace = whole_id(text.substr(3, kTraceIdDigits), kTraceIdDigits);
-  const auto span = whole_id(text.substr(36, kSpanIdDigits), kSpanIdDigits);
-  if (!trace || !span) return std::nullopt;
-  return TraceParent{*trace, *span};
+  if (text.size() > kZeros.size() && !text.starts_with("00") && text[kZeros.size()] == '-')
+    text = text.substr(0, kZeros.size());
+  const auto fits = [](char c, char form) {
+    return form == '-' ? c == '-' : (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
+  };
+  return std::ranges::equal(text, kZeros, fits) && !text.starts_with("ff") &&
+         text.substr(3, kTraceIdDigits) != kZeros.substr(3, kTraceIdDigits) &&
+         text.substr(36, kSpanIdDigits) != kZeros.substr(36, kSpanIdDigits);
+}
+
+std::optional<TraceParent> parse_traceparent(std::string_view text) {
+  const std::string lower = lower_cased(text);
+  if (!is_traceparent(lower)) return std::nullopt;
+  return TraceParent{lower.substr(3, kTraceIdDigits), lower.substr(36, kSpanIdDigits)};
 }
 
 std::optional<std::string> typed_trace_id(std::string_view text) {

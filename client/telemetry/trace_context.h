@@ -21,9 +21,13 @@ std::string bytes_of_id(std::string_view hex);
 /// Returns the id in lower case and with its leading zeros, which some tools leave out. An id of only zeros is none.
 std::optional<std::string> whole_id(std::string_view hex, std::size_t digits);
 
+/// Whether the text follows the standard, which demands lower case. It allocates nothing.
+bool is_traceparent(std::string_view text);
+
 struct TraceParent {
   std::string trace, span;
 };
+/// Also takes upper case.
 std::optional<TraceParent> parse_traceparent(std::string_view text);
 /// Reads an id as people paste it: alone, as a UUID, or as a whole `traceparent`.
 std::optional<std::string> typed_trace_id(std::string_view text);

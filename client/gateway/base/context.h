@@ -51,6 +51,7 @@ struct Options {
   std::string webhook_ca_file = {};  ///< empty: the system's CAs
   Millis trust_stale = std::chrono::hours(1);
   bool access_log = true;
+  double trace_ratio = 1;  ///< the sampled share of the traces that begin here
   Bounds bounds = {};
   std::string alerts_id = {};  ///< the other gateways ask for its alerts by this word; empty: it posts none
   RegistryOptions registry = {};

@@ -111,6 +111,13 @@ Take into_count(std::size_t& count) {
     return fail(Errc::config, quote(value) + " is no number from 1 to 1000000");
   };
 }
+Take into_ratio(double& ratio) {
+  return [&ratio](std::string_view value) -> base::Result<void> {
+    ratio = -1;
+    if (std::from_chars(value.begin(), value.end(), ratio).ptr == value.end() && ratio >= 0 && ratio <= 1) return {};
+    return fail(Errc::config, quote(value) + " is no ratio from 0 to 1. Write one such as 0.01, for 1 %");
+  };
+}
 Take into_level(base::LogLevel& level) {
   return [&level](const std::string& value) -> base::Result<void> {
     if (!log_level_named(value))
@@ -178,6 +185,9 @@ std::vector<FlagRow> rows_of(Flags& flags, std::string& broker) {
       {"--max-address-connections", "N", "the most connections of one address that is no trusted proxy [1000]",
        into_count(flags.max_address_connections)},
       {"--no-access-log", nullptr, "write no record for each call", into_switch(options.access_log, false)},
+      {"--trace-ratio", "RATIO",
+       "the share of new traces that services sample, from 0 to 1; a caller's own traceparent passes [1]",
+       into_ratio(options.trace_ratio)},
       {"--stop-delay", "DURATION", "how long it still accepts connections after SIGTERM [5s]",
        into_duration(flags.stop_delay)},
       {"--stop-timeout", "DURATION", "how long calls may take after that [20s]", into_duration(flags.stop_timeout)},

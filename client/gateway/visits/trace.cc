@@ -2,28 +2,19 @@
 
 #include <algorithm>
 
+#include "client/telemetry/trace_context.h"
+
 namespace sluice::gateway {
 namespace {
 
 constexpr std::string_view kEmptyParent = "00-00000000000000000000000000000000-0000000000000000-01",
                            kHexDigits = "0123456789abcdef";
 
-bool is_traceparent(std::string_view text) {
-  // A later version may append parts.
-  if (text.size() > kEmptyParent.size() && !text.starts_with("00") && text[kEmptyParent.size()] == '-')
-    text = text.substr(0, kEmptyParent.size());
-  const auto fits = [](char c, char form) {
-    return form == '-' ? c == '-' : (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
-  };
-  return std::ranges::equal(text, kEmptyParent, fits) && !text.starts_with("ff") &&
-         text.substr(3, 32) != kEmptyParent.substr(3, 32) && text.substr(36, 16) != kEmptyParent.substr(36, 16);
-}
-
 }  // namespace
 
-Trace::Trace(const web::Fields& request, Random& random) {
+Trace::Trace(const web::Fields& request, Random& random, double ratio) {
   const std::string_view given = request.get("traceparent").value_or("");
-  is_callers_ = is_traceparent(given) && request.count("traceparent") == 1;
+  is_callers_ = telemetry::is_traceparent(given) && request.count("traceparent") == 1;
   (is_callers_ ? given : kEmptyParent).copy(text_.data(), text_.size());
   text_[0] = text_[1] = '0';
   if (is_callers_) return;
@@ -33,6 +24,7 @@ Trace::Trace(const web::Fields& request, Random& random) {
   }
   // No span has this id. It repeats the first half of the trace's id, so readers know that none is missing.
   std::copy_n(text_.begin() + 3, 16, text_.begin() + 36);
+  if (ratio < 1 && static_cast<double>(random.next() >> 11) * 0x1p-53 >= ratio) text_.back() = '0';
 }
 
 }  // namespace sluice::gateway

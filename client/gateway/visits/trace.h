@@ -11,8 +11,8 @@ namespace sluice::gateway {
 
 class Trace {
  public:
-  /// Takes the request's `traceparent` if that is valid, and makes one otherwise.
-  Trace(const web::Fields& request, Random& random);
+  /// Takes the request's `traceparent` if that is valid, and makes one otherwise. Of these, the share `ratio` is sampled.
+  Trace(const web::Fields& request, Random& random, double ratio = 1);
 
   std::string_view parent() const { return {text_.data(), text_.size()}; }
   std::string_view id() const { return parent().substr(3, 32); }

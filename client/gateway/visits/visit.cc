@@ -11,7 +11,7 @@ Visit::Visit(Desk& at, web::Exchange& of)
     : desk(at),
       exchange(of),
       remote(Remote::of(of.peer(), of.request().fields, at.context.options.trusted_proxies)),
-      trace(of.request().fields, at.random),
+      trace(of.request().fields, at.random, at.context.options.trace_ratio),
       began_(at.context.clock.steady()) {}
 
 Visit::~Visit() {
