@@ -6,7 +6,8 @@
 namespace sluice::gateway {
 
 Backend::Backend(const Context& context, std::weak_ptr<MeshIdentity>& identity, std::string name)
-    : context_(context),
+    : slow_callers(context.options.bounds.calls_of_a_service),
+      context_(context),
       name_(std::move(name)),
       shared_identity_(identity),
       following_(context.problems, lower_cased(name_)),

@@ -11,6 +11,7 @@
 
 #include "client/gateway/base/context.h"
 #include "client/gateway/targets/mesh_identity.h"
+#include "client/gateway/targets/slow_callers.h"
 
 namespace sluice::gateway {
 
@@ -31,6 +32,7 @@ class Backend {
   void report_no_instance(const Error& why);
 
   std::size_t calls_under_way = 0;
+  SlowCallers slow_callers;  ///< among these calls
 
  private:
   void follow();

@@ -21,9 +21,11 @@ std::vector<OwnedHeader> headers_of(const Visit& visit) {
   return headers;
 }
 
-HeldBody::HeldBody(Visit& visit, const Budget& memory)
-    : visit_(visit),
-      memory_(memory),
+HeldBody::HeldBody(Visit& visit, Targets& targets)
+    : SlowCall(targets.slow_bodies),
+      visit_(visit),
+      targets_(targets),
+      memory_(targets.held_bytes),
       deadline_(visit.desk.context.clock, [this] { refuse(refusals::kSlowBody, {}); }) {}
 
 void HeldBody::read() {
@@ -33,13 +35,25 @@ void HeldBody::read() {
   if (memory_ && !deadline_.is_set()) deadline_.set(std::chrono::seconds(30));
 }
 
+bool HeldBody::take_memory(std::size_t bytes) {
+  while (!memory_->take(bytes))
+    if (!targets_.slow_bodies.make_room(visit_.remote.address, bytes)) return false;
+  return true;
+}
+
+bool HeldBody::hold_answer(std::size_t bytes) {
+  memory_.emplace(targets_.held_bytes);
+  if (!take_memory(bytes)) return false;
+  await_caller(visit_.remote.address, bytes);
+  return true;
+}
+
 void HeldBody::take(const web::Piece& piece) {
   const std::uint64_t most = visit_.route->given.most_body_bytes(), size = body_.size() + piece.bytes.size();
   if (size > most) return refuse(refusals::kLargeBody, "--max-body raises the limit");
   if (size > room_) {
     const std::uint64_t room = piece.last ? size : std::min(2 * size, visit_.request().length.value_or(most));
-    if (!memory_->take(room - room_))
-      return refuse(refusals::kOverloaded, "the gateway holds as many bodies as it may");
+    if (!take_memory(room - room_)) return refuse(refusals::kOverloaded, "the gateway holds as many bodies as it may");
     room_ = room;
     std::string larger;  // a string that has bytes would double its size
     larger.reserve(room);
@@ -47,7 +61,11 @@ void HeldBody::take(const web::Piece& piece) {
   }
   body_ += piece.bytes;
   visit_.count_input(piece.bytes.size());
-  if (!piece.last) return read();
+  if (!piece.last) {
+    await_caller(visit_.remote.address, room_);
+    return read();
+  }
+  end_wait();
   if (visit_.is_revoked()) return refuse(refusals::kLoginRequired, Visit::kRevoked);
   deadline_.clear();
   visit_.has_reached_target = true;
@@ -56,6 +74,7 @@ void HeldBody::take(const web::Piece& piece) {
 
 void HeldBody::refuse(const Refusal& refusal, std::string detail) {
   deadline_.clear();
+  end_wait();
   std::string().swap(body_);
   memory_.reset();
   visit_.refuse(refusal, std::move(detail));

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "client/gateway/targets/budget.h"
+#include "client/gateway/targets/targets.h"
 #include "client/gateway/visits/visit.h"
 
 namespace sluice::gateway {
@@ -21,23 +21,28 @@ inline Refusal refusal_of_body(const base::Error& error) {
 /// The headers that each record and each request of the gateway has, and those of --header. Their names are in lower case.
 std::vector<OwnedHeader> headers_of(const Visit& visit);
 
-class HeldBody : public web::Task {
+class HeldBody : public web::Task, SlowCall {
  public:
-  HeldBody(Visit& visit, const Budget& memory);
+  HeldBody(Visit& visit, Targets& targets);
   /// Reads the body and calls on_body(), or refuses the visit.
   void read();
 
  protected:
   /// Keep `memory` for as long as anybody has a copy of the body.
   virtual void on_body(std::string body, Budget::Share memory) = 0;
+  /// Counts the memory of an answer until the visit ends. Returns false if there is none.
+  bool hold_answer(std::size_t bytes);
 
   Visit& visit_;
   Lifetime life_;
 
  private:
+  bool take_memory(std::size_t bytes);
+  void give_way() override { refuse(refusals::kOverloaded, kGaveWay); }
   void take(const web::Piece& piece);
   void refuse(const Refusal& refusal, std::string detail);
 
+  Targets& targets_;
   std::string body_;
   std::size_t room_ = 0;  ///< that `memory_` covers
   std::optional<Budget::Share> memory_;

@@ -52,7 +52,7 @@ struct PublishTarget final : Target {
 
 class Publishing final : public HeldBody {
  public:
-  Publishing(Visit& visit, PublishTarget& target) : HeldBody(visit, target.targets.held_bytes), target_(target) {}
+  Publishing(Visit& visit, PublishTarget& target) : HeldBody(visit, target.targets), target_(target) {}
 
  private:
   void on_body(std::string body, Budget::Share memory) override {

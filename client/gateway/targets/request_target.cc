@@ -64,8 +64,7 @@ struct RequestTarget final : Target {
 
 class Requesting final : public HeldBody {
  public:
-  Requesting(Visit& visit, RequestTarget& target)
-      : HeldBody(visit, target.targets.held_bytes), target_(target), reply_memory_(target.targets.held_bytes) {}
+  Requesting(Visit& visit, RequestTarget& target) : HeldBody(visit, target.targets), target_(target) {}
 
  private:
   void on_body(std::string body, Budget::Share memory) override {
@@ -99,7 +98,7 @@ class Requesting final : public HeldBody {
     if (!head)
       return visit_.refuse(refusals::kBadAnswer,
                            "the reply's http-status is not 200 to 599, or a header has a control character");
-    if (reply->body.size() > web::kFullBytes && !reply_memory_.take(reply->body.size()))
+    if (reply->body.size() > web::kFullBytes && !hold_answer(reply->body.size()))
       return visit_.refuse(refusals::kOverloaded, "the gateway holds as many bodies as it may, and drops the reply");
     reply_ = std::move(reply->body);
     unsent_ = reply_;
@@ -117,7 +116,6 @@ class Requesting final : public HeldBody {
   }
 
   RequestTarget& target_;
-  Budget::Share reply_memory_;
   std::string reply_;
   std::string_view unsent_;
 };

@@ -30,10 +30,15 @@ bool is_refusal_of_tls(const web::CallFailure& failure) {
   return failure.stage == web::CallFailure::Stage::waiting && code == Errc::unauthenticated;
 }
 
-class Forwarding final : public web::Task, web::Call::Events, MeshIdentity::Waiter {
+class Forwarding final : public web::Task, web::Call::Events, MeshIdentity::Waiter, SlowCall {
  public:
   Forwarding(Visit& visit, Targets& targets, Backend& backend, RetryBudget& budget)
-      : visit_(visit), targets_(targets), backend_(backend), budget_(budget), call_(targets.pool, *this) {
+      : SlowCall(backend.slow_callers),
+        visit_(visit),
+        targets_(targets),
+        backend_(backend),
+        budget_(budget),
+        call_(targets.pool, *this) {
     ++backend.calls_under_way;
     budget.count_call(targets.context.clock.steady());
     const Route& route = visit.route->given;
@@ -125,6 +130,7 @@ class Forwarding final : public web::Task, web::Call::Events, MeshIdentity::Wait
   /// The policy's deadline covers all attempts together.
   void end_request() {
     is_request_whole_ = true;
+    if (!visit_.is_answered()) end_wait();
     if (choice_.policy.deadline == Millis(0) || visit_.is_answered()) return;
     const auto passed = [this] {
       choice_.done(false);
@@ -146,7 +152,13 @@ class Forwarding final : public web::Task, web::Call::Events, MeshIdentity::Wait
       if (is_connected_) return send(piece->bytes, piece->last);
       unsent_ = piece->bytes;
     });
+    if (!is_request_whole_) note_slow_caller();
   }
+
+  void note_slow_caller() {
+    if (is_counted_) await_caller(visit_.remote.address, 1);
+  }
+  void give_way() override { give_up(refusals::kOverloaded, kGaveWay); }
 
   void on_sent() override {
     if (std::exchange(awaits_room_, false)) pull();
@@ -199,6 +211,7 @@ class Forwarding final : public web::Task, web::Call::Events, MeshIdentity::Wait
     visit_.write(piece, is_last);
     if (is_last) return leave_count();
     if (!visit_.exchange.is_full()) return;
+    note_slow_caller();
     call_.pause();
     visit_.exchange.when_drained([this] { call_.resume(); });
   }
@@ -266,6 +279,7 @@ class Forwarding final : public web::Task, web::Call::Events, MeshIdentity::Wait
     visit_.exchange.abort();
   }
   void leave_count() {
+    end_wait();
     if (std::exchange(is_counted_, false)) --backend_.calls_under_way;
   }
 
@@ -295,7 +309,8 @@ class ServiceTarget final : public Target {
 
   bool has_instance() const override { return backend_->is_ready() && backend_->pick({}, {}).ok(); }
   void serve(Visit& visit) override {
-    if (backend_->calls_under_way >= targets_.context.options.bounds.calls_of_a_service)
+    if (backend_->calls_under_way >= targets_.context.options.bounds.calls_of_a_service &&
+        !backend_->slow_callers.make_room(visit.remote.address, 1))
       return visit.refuse(refusals::kOverloaded, "the service has as many calls under way as it may");
     visit.begin<Forwarding>(targets_, *backend_, budget_).start();
   }

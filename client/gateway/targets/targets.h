@@ -20,6 +20,7 @@ struct Targets {
   const Context& context;
   web::Pool pool;
   Budget held_bytes, kept_bytes;
+  SlowCallers slow_bodies{context.options.bounds.held_bytes};
   std::weak_ptr<MeshIdentity> identity;
   SharedByName<Backend> backends;
   SharedByName<Budget> subjects;  ///< the calls under way
