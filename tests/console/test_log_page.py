@@ -37,6 +37,23 @@ class LogPage(TelemetryTest):
         self.page.driver.back()
         self.has(LINES, ["e", "d"])
 
+    def test_names_and_instances_have_the_labels_of_the_command_line(self):
+        self.log("shop", self.line(1, "a"), instance="shop-80", resource={"host.name": "m1"})
+        self.log("shop", self.line(2, "b"), instance="0a1b2c3d-0000-4000-8000-000000000000")
+        for topic, name, text in (("______", "заказы", "c"), ("______", "оплата", "d"), ("______-fa3c3923", "заказы", "e")):
+            given = json.dumps(log_record(name, self.line(ord(text), text))).encode()
+            self.ok("produce", f"otlp_logs.{topic}", "--create", "--format", "json", given=given)
+        for asked, lines in (({"instance": "m1:80"}, ["a"]), ({"instance": "0a1b2c3d"}, ["b"]), ({"service": "заказы"}, ["e", "c"])):
+            self.visit("logs?" + urllib.parse.urlencode(asked), f"{len(lines)} line")
+            self.has(LINES, lines)
+
+    def test_a_trace_is_found_after_its_topic_has_grown(self):
+        self.spans("shop", otlp.span(TRACE, 1))
+        self.log("shop", self.line(1, "own", trace=TRACE))
+        self.log("billing", self.line(2, "of a service without spans", trace=TRACE))
+        self.ok("topic", "alter", "otlp_spans", "--partitions", "23", "--yes")
+        self.visit(f"logs?trace={TRACE}", "only the services with spans are searched: shop")
+
     def test_a_trace_has_the_lines_of_the_traces_that_link_to_it(self):
         self.spans("shop", otlp.span(TRACE, 1))
         self.spans("billing", otlp.span(9, 1, links=[(TRACE, 1)]))

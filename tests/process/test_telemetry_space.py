@@ -183,6 +183,15 @@ class OneNode(SpaceTest):
         wait_until(lambda: self.used(small) <= 256 * MIB // 100, "the old files go")
         self.assertNotIn("telemetry_without_size", self.problems())
 
+    def test_a_restore_counts_the_shares_of_all_topics_first(self):
+        self.on_disk_of(256)
+        names = [self.topic(f"otlp_logs.{name}") for name in "abc"]
+        self.ok("backup", str(self.scratch / "backup"))
+        self.node = self.on_disk_of(256, settings={"telemetry.disk_percent": "1"})
+        for flags in (["--dry-run"], []):
+            self.refused("restore", str(self.scratch / "backup"), *flags, says=["no share left for 1 of them"])
+        self.ok("restore", str(self.scratch / "backup"), *names[:2])
+
     def test_the_right_to_produce_is_enough(self):
         self.on_disk_of(256)
         login = self.at(self.node, "auth", "user", "add", "shop", "--produce", SHOP).lines()[0]

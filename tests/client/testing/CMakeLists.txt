@@ -1,1 +1,1 @@
-sluice_test(testing_broker_test DEPENDS sluice_testing sluice_client LABELS threads waits)
+sluice_test(testing_broker_test DEPENDS sluice_testing sluice_client sluice_base LABELS threads waits)

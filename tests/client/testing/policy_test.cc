@@ -5,8 +5,13 @@
 #include <unistd.h>
 
 #include <filesystem>
+#include <fstream>
 #include <future>
 #include <set>
+#include <sstream>
+
+#include "protocol/base/bytes.h"
+#include "protocol/base/crc32c.h"
 
 namespace {
 
@@ -101,6 +106,41 @@ TEST_F(ServicePolicyTest, TheCacheHasThePolicyAndAnUnknownOneIsNoPlaintext) {
   EXPECT_TRUE(cached.policy() == policy);
   EXPECT_FALSE(unknown.snapshot().known);
   EXPECT_TRUE(unknown.snapshot().tls());
+}
+
+TEST_F(ServicePolicyTest, TheCacheOfAnEarlierLibraryKeepsCallsInTheMesh) {
+  add({{"http", "", 1}});
+  add({{"http", "", 2}, {"mesh", "", 3}});
+  ASSERT_TRUE(connect(cache_).service("pay").ready().get());
+  broker_.crash();
+  const auto uses_tls = [this] {
+    const sluice::Client client = connect(cache_);
+    return !(*client.service("pay").pick({.mesh = true})).server_name.empty();
+  };
+  EXPECT_FALSE(uses_tls());
+  for (const auto& file : std::filesystem::directory_iterator(cache_)) {
+    std::ostringstream stored;
+    stored << std::ifstream(file.path()).rdbuf();
+    std::string bytes = stored.str() + std::string("\x18\0", 2);  // synced = false
+    sluice::store_le(reinterpret_cast<std::byte*>(bytes.data()), sluice::crc32c(sluice::as_bytes(bytes).subspan(4)));
+    std::ofstream(file.path()) << bytes;
+  }
+  EXPECT_TRUE(uses_tls());
+}
+
+TEST_F(ServicePolicyTest, TheBrokerSettlesOnlyAnUnsetMeshWithAllInstancesInside) {
+  const auto settles = [this] { return bool(client_.admin().write_policy("pay", {.settles_mesh = true}).get()); };
+  EXPECT_FALSE(settles());
+  add({{"mesh", "", 3}});
+  ASSERT_TRUE(client_.admin().write_policy("pay", {{.retry = true}}).get());
+  EXPECT_TRUE(settles());
+  EXPECT_TRUE((*client_.admin().catalog().get()).policies.at("pay") ==
+              (sluice::ServicePolicy{MeshPolicy::on, {}, true}));
+  ASSERT_TRUE(set(MeshPolicy::off));
+  EXPECT_FALSE(settles());
+  ASSERT_TRUE(set(MeshPolicy::unset));
+  add({{"http", "", 1}});
+  EXPECT_FALSE(settles());
 }
 
 TEST_F(ServicePolicyTest, AWriteThatRacesWithOnDoesNotUndoIt) {

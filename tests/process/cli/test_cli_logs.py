@@ -121,6 +121,17 @@ class Reading(LogsTest):
         self.store("orders", otlp.logs("billing", [otlp.line("\x1b[2J\rx\u009b\nforged", time_ns=10**9, attributes={"\a": "\b"})], instance="\x1b"))
         self.assertEqual(self.ok("logs", TZ="UTC").lines(), [r"1970-01-01T00:00:01.000Z INFO  orders[\x1b] \x1b[2J\x0dx\xc2\x9b", r"    forged \x07=\x08"])
 
+    def test_services_that_have_shared_a_topic_are_told_apart(self):
+        names, receiver = ("заказы", "оплата"), otlp.start(self)
+        self.store("______", *(otlp.logs(name, [otlp.line(f"old {name}")]) for name in names))
+        self.assertEqual(self.messages("заказы"), ["old заказы"])
+        for name in names:
+            receiver.export(otlp.logs(name, [otlp.line(f"new {name}")]))
+        for name in ("заказы", "______-fa3c3923"):
+            self.assertEqual([line.split()[2:] for line in self.ok("logs", name).lines()], [["заказы", age, "заказы"] for age in ("old", "new")])
+        self.assertEqual((len(self.messages(*names)), len(self.messages("______", *names))), (4, 4))
+        self.assertIn("`sluice logs ______-2e49f868`", self.ok("logs", "______").err)
+
     def test_following_takes_new_services(self):
         self.store("orders", otlp.logs("orders", [otlp.line("a")]))
         wanted = {"": "abcde", "orders billing": "abde", "billing": "be"}
@@ -148,6 +159,29 @@ class Reading(LogsTest):
 
 
 class Rights(GuardedGatewayTest, LogsTest):
+    def await_refusals(self, services):
+        def refused():
+            status = self.run_cli("status", "--output", "json", "--broker", str(self.node.data)).json()
+            return [one["subject"] for one in status["problems"] if one["code"] == "logs_refused"]
+        wait_until(lambda: refused() == services, f"the status names {services}")
+
+    def test_an_exporter_of_an_earlier_release_keeps_its_right_and_its_lines(self):
+        self.local("auth allow front --produce 'otlp_>'")
+        secret = self.user("orders --produce otlp_logs.order_service")
+        self.user("reader --consume otlp_logs.order_service")
+        old, new = (otlp.logs("Order Service", [otlp.line(text)]) for text in ("old", "new"))
+        stored = json.dumps({"value_base64": base64.b64encode(otlp.to_protobuf(old)).decode()})
+        self.local("produce otlp_logs.order_service --create --format json", given=stored.encode())
+        self.assertEqual(otlp.start(self).export(new, secret=secret), {})
+        for name in ("Order Service", "order_service"):
+            self.assertEqual([line.split()[-1] for line in self.ok("logs", name, SLUICE_BROKER=self.lines["reader"]).lines()], ["old", "new"])
+
+    def test_the_right_on_a_former_topic_is_enough(self):
+        self.user("old --serve a:b --produce otlp_logs.a_b")
+        program = self.start(*logged("a:b", "echo mine; read x"), stdin=subprocess.PIPE, SLUICE_BROKER=self.lines["old"])
+        wait_until(lambda: self.messages("a:b") == ["mine"], "the line is stored")
+        self.assertNotIn(b"do not reach", program.communicate(b"\n", LIMIT_S)[1])
+
     def test_a_service_writes_its_own_topic_and_a_reader_sees_only_what_it_may(self):
         self.user("orders --serve orders --serve billing --produce otlp_logs.orders")
         self.user("reader --consume otlp_logs.orders --monitor")
@@ -155,7 +189,9 @@ class Rights(GuardedGatewayTest, LogsTest):
         self.ok(*logged("orders", "echo mine"), **service)
         program = self.start(*logged("billing", "echo secret; read x"), stdin=subprocess.PIPE, **service)
         self.assertTrue(any(b"--produce otlp_logs.billing" in line for line in program.stderr))
+        self.await_refusals(["billing"])
         self.local("auth allow orders --produce otlp_logs.billing")
+        self.await_refusals([])
         self.await_message("secret")
         self.assertEqual([line["message"] for line in self.ok("logs", "--output", "json", **reader).json_lines()], ["mine", ENDED])
         self.refused("logs", "billing", status=78, says=["otlp_logs.billing"], **reader)

@@ -131,6 +131,17 @@ class Searching(TraceTest):
         self.assertEqual(messages(), ["shop", "linked"])
 
 
+class MorePartitions(TraceTest):
+    def test_a_trace_has_its_spans_from_before_each_growth(self):
+        self.topic("otlp_spans", "--partitions", "3")
+        traces = range(1, 9)
+        for nth, partitions in enumerate(("16", "23", "24"), 1):
+            self.send("shop", *(otlp.span(trace, nth) for trace in traces))
+            self.ok("topic", "alter", "otlp_spans", "--partitions", partitions, "--yes")
+            self.assertEqual([len(self.trace(str(trace)).json()["spans"]) for trace in traces], [nth] * 8)
+        self.assertEqual([one["spans"] for one in self.trace().json()], [3] * 8)
+
+
 class Context(GatewayTest):
     PRINT = 'echo "${TRACEPARENT-none} ${TRACESTATE-none}"'
     OTHER = CONTEXT.replace("a56", "777")

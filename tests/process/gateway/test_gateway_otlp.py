@@ -6,6 +6,7 @@ import re
 import ssl
 import subprocess
 import zlib
+from concurrent.futures import ThreadPoolExecutor
 
 import grpc
 import zstandard
@@ -81,9 +82,11 @@ class Encodings(GatewayTest):
             self.assertEqual((said["rejectedSpans"], said["errorMessage"].count("bad id")), ("2", 1))
         self.assertEqual([front.metric(f'otlp_{name}_total{{signal="traces"}}') for name in ("requests", "stored", "rejected")], [3, 3, 6])
         self.assertEqual(front.metric('otlp_refusals_total{signal="logs",reason="bad_request"}'), 3)
+        front.await_problem("otlp_refused")
+        command = "gateway", "status", "--broker", str(self.node.data)
         shown = rf"traces +3 +3 +6 .*{receiver.url}.*bad\s+id"
-        wait_until(lambda: re.search(shown, " ".join(self.local("gateway status").lines())), "the status has the figures")
-        self.assertEqual(self.local("gateway status --output json").json()["gateways"][0]["otlp"]["metrics"]["refusals"], {"wrong_type": 1})
+        wait_until(lambda: re.search(shown, " ".join(self.run_cli(*command).lines())), "the status has the figures")
+        self.assertEqual(self.run_cli(*command, "--output", "json").json()["gateways"][0]["otlp"]["metrics"]["refusals"], {"wrong_type": 1})
 
     def test_a_host_alone_gets_both_usual_ports(self):
         for wrong in ("4318", "http://127.0.0.1", "127.0.0.1:x", ""):
@@ -112,13 +115,12 @@ class Topics(GatewayTest):
         said = receiver.export(otlp.logs("own", [otlp.line(hex(7**9000))]))
         self.assertEqual((said["rejectedLogRecords"], len(self.records("otlp_logs.own")), self.settings()["otlp_logs.own"]), ("1", 2, own))
 
-    def test_any_name_of_a_service_makes_a_topic_unless_it_collides(self):
+    def test_any_name_of_a_service_makes_its_own_topic(self):
         receiver = otlp.start(self)
-        names = {"a.b": "a.b", "A C": "a_c", "..": "__", "*.>": "_._", "é" * 99: "_" * 63, None: "unknown_service"}
+        names = {"a.b": "a.b", "A C": "a_c-11a3fb85", "..": "__-a3d4a70d", "*.>": "_._-4e223075", "é" * 99: "_" * 63 + "-4f2c12a9", None: "unknown_service"}
         self.assertEqual(receiver.export(otlp.joined(*(otlp.logs(name, [otlp.line("a")]) for name in names))), {})
         self.assertCountEqual(self.settings(), [f"otlp_logs.{label}" for label in names.values()])
-        self.assertEqual(receiver.export(otlp.joined(LINES, otlp.logs("a_b", [otlp.line("a")])))["rejectedLogRecords"], "1")
-        receiver.gateway.await_problem("otlp_topic_name")
+        self.assertEqual(receiver.export(otlp.joined(LINES, otlp.logs("a_b", [otlp.line("a")]))), {})
 
     def test_the_cluster_gets_a_hundred_topics_of_logs(self):
         first, second = otlp.start(self), otlp.start(self)
@@ -130,6 +132,13 @@ class Topics(GatewayTest):
         self.local(wait_until(lambda: re.search("`sluice (topic create.*)`", second.gateway.log()), "the log has the remedy")[1])
         wait_until(lambda: second.export(LINES) == {}, "the lines are stored")
         self.assertEqual(second.gateway.metric('problems{code="otlp_topic_limit"}'), 0)
+
+    def test_gateways_do_not_pass_the_hundred_together(self):
+        def export(receiver):
+            return receiver.export(otlp.joined(*(otlp.logs(f"s{receiver.port}-{nth}", [otlp.line("a")]) for nth in range(60))))
+        with ThreadPoolExecutor() as pool:
+            said = list(pool.map(export, [otlp.start(self) for _ in range(3)]))
+        self.assertEqual((len(self.settings()), sum(int(one.get("rejectedLogRecords", 0)) for one in said)), (100, 80))
 
 
 class Rights(GuardedGatewayTest):
@@ -153,6 +162,21 @@ class Rights(GuardedGatewayTest):
         wait_until(lambda: self.status(other) == 200, "the gateway knows the user")
         self.assertEqual(self.receiver.export(METRICS, secret=other)["rejectedDataPoints"], "1")
         self.assertEqual(self.receiver.gateway.metric('problems{code="missing_right"}'), 0)
+
+    def test_a_changed_name_stays_with_the_topic_that_rules_name(self):
+        self.local("auth allow front --produce 'otlp_>'")
+        self.user("reader --consume otlp_logs.c_d")
+        old, wide = self.user("old --produce otlp_logs.a_b"), self.user("wide --produce 'otlp_logs.>'")
+        self.local("auth deny wide --produce otlp_logs.e_f")
+        new = self.user("new --produce otlp_logs.______-fa3c3923")
+        wait_until(lambda: self.status(new) == 200, "the gateway knows all rules")
+        for secret, name, passes in ((old, "a:b", True), (wide, "c d", True), (wide, "e f", False), (new, "заказы", True), (new, "оплата", False)):
+            self.assertEqual(self.receiver.export(otlp.logs(name, [otlp.line("a")]), secret=secret) == {}, passes, name)
+        self.assertEqual([len(self.records(f"otlp_logs.{label}")) for label in ("a_b", "c_d", "______-fa3c3923")], [1, 1, 1])
+        self.assertEqual(len(self.ok("logs", "c d", SLUICE_BROKER=self.lines["reader"]).lines()), 1)
+        self.assertEqual(self.receiver.export(otlp.traces("a:b", [otlp.span(1, 1)]), secret=old), {})
+        self.assertEqual([len(self.local(f"trace --service {name} --output json").json()) for name in ("a:b", "a/b")], [1, 0])
+        wait_until(lambda: b"otlp_refused" in self.run_cli("status", "--output", "json", "--broker", str(self.node.data)).out, "the status has the refusals")
 
     def test_only_a_present_login_passes(self):
         self.assertEqual([self.status(one) for one in (self.shop, "", self.shop[:-1], self.admin_secret)], [200, 401, 401, 401])

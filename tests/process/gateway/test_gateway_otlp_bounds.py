@@ -5,6 +5,7 @@ import pathlib
 import re
 import shutil
 import signal
+import sys
 import zlib
 from concurrent.futures import ThreadPoolExecutor
 
@@ -47,8 +48,56 @@ class OtlpBounds(GatewayTest):
     def assert_retry(self, answer):
         self.assertEqual((answer.status, answer.headers["Retry-After"]), (503, "1"), answer.body)
 
+    def test_many_of_the_largest_requests_stay_within_the_stated_memory(self):
+        receiver, text, lines = otlp.start(self), "x" * 4_000, 16_600
+        receiver.export(otlp.logs(None, [otlp.line("the topic exists")]))
+        binary = request(field(2, field(5, field(1, text.encode()))) * lines)
+        binary += field(15, bytes(64 * MIB - len(binary) - 4))
+        written = json.dumps({"resourceLogs": [{"scopeLogs": [{"logRecords": [{"body": {"stringValue": text}}] * lines}]}]}).encode().ljust(64 * MIB)
+        self.assertEqual((len(binary), len(written)), (64 * MIB, 64 * MIB))
+        packed_binary, packed_json = gzip.compress(binary, 1), gzip.compress(written, 1)
+
+        def post(*arguments, **more):
+            answer = receiver.post("logs", *arguments, **more)
+            if answer.status != 200:
+                self.assert_retry(answer)
+            return answer.status == 200
+
+        def call(packing):
+            try:
+                return receiver.call("logs", binary, compression=packing) == b""
+            except grpc.RpcError as error:
+                self.assertEqual(error.code(), grpc.StatusCode.UNAVAILABLE)
+                return False
+        ways = {lambda: post(packed_binary, Content_Encoding="gzip"): 12, lambda: post(packed_json, "json", Content_Encoding="gzip"): 8,
+                lambda: post(binary): 4, lambda: post(written, "json"): 4,
+                lambda: call(grpc.Compression.Gzip): 2, lambda: call(grpc.Compression.NoCompression): 2}
+        # A stalled broker is the worst case, because no request gives its memory back.
+        self.node.process.send_signal(signal.SIGSTOP)
+        try:
+            with ThreadPoolExecutor(32) as pool:
+                sent = [pool.submit(way) for nth in range(12) for way, count in ways.items() if nth < count]
+                self.assertEqual([one.result() for one in sent], [False] * 32)
+        finally:
+            self.node.process.send_signal(signal.SIGCONT)
+        self.assertGreater(receiver.gateway.metric('otlp_refusals_total{signal="logs",reason="overloaded"}'), 0)
+        for way in ways:
+            wait_until(way, "the retry is stored")
+        self.assertGreaterEqual(receiver.gateway.metric('otlp_stored_total{signal="logs"}'), len(ways) * lines)
+        self.assertEqual(receiver.post("logs", packed_json + gzip.compress(b" "), "json", Content_Encoding="gzip").status, 413)
+        print(f"the gateway's peak beside 32 requests of 64 MiB: {self.peak_mib()} MiB", file=sys.stderr)
+        self.assertLess(self.peak_mib(), 640)
+
+    def test_the_usual_batches_of_a_collector_are_stored_in_their_order(self):
+        receiver, texts = otlp.start(self, "--otlp-max-request", "16MiB"), [f"{nth:0600}" for nth in range(8_192)]
+        lines = request(b"".join(field(2, field(5, field(1, text.encode()))) for text in texts))
+        for name, body in {"logs": lines, "traces": request(many_traces(8_192), 600)}.items():
+            answer = receiver.post(name, gzip.compress(body, 1), Content_Encoding="gzip")
+            self.assertEqual((answer.status, answer.body, receiver.gateway.metric(f'otlp_stored_total{{signal="{name}"}}')), (200, b"", 8_192))
+        self.assertTrue([line.split()[-1] for line in self.local("logs --all").lines()] == texts)
+
     def test_four_mib_pass_and_no_byte_more(self):
-        receiver = otlp.start(self)
+        receiver = otlp.start(self, "--otlp-max-request", "4MiB")
         largest, larger = (field(15, bytes(4 * MIB - 5 + more)) for more in (0, 1))
         for name, pack in {"identity": lambda body: iter([body]), "gzip": gzip.compress, "deflate": zlib.compress, "zstd": zstandard.compress}.items():
             self.assertEqual([receiver.post("logs", pack(one), Content_Encoding=name).status for one in (largest, larger)], [200, 413], name)
@@ -60,7 +109,7 @@ class OtlpBounds(GatewayTest):
             self.assertEqual(self.grpc_code(receiver, larger * 2, compression=packing), grpc.StatusCode.RESOURCE_EXHAUSTED)
 
     def test_a_request_that_would_expand_takes_little_memory(self):
-        receiver = otlp.start(self)
+        receiver = otlp.start(self, "--otlp-max-request", "4MiB")
         before = self.peak_mib()
         empty_spans = receiver.post("traces", request(field(2, b"") * 2_000_000))
         self.assertEqual(otlp.from_protobuf("traces", empty_spans.body, "Response")["partialSuccess"]["rejectedSpans"], "2000000")

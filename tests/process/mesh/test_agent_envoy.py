@@ -112,6 +112,12 @@ class Checks(ListenerTest):
         self.local("service policy pay --mesh off")
         says(agent, f"cannot reach this instance, because nothing listens at 127.0.0.78:{agent.port}")
 
+        def is_reported():
+            return b"instance_unreachable" in self.run_cli("status", "--output", "json", "--broker", str(self.node.data)).out
+        wait_until(is_reported, "the status has a warning")
+        self.local("service policy pay --mesh on")
+        wait_until(lambda: not is_reported(), "the warning ends")
+
     def test_a_path_with_a_redirect(self):
         server = self.enterContext(http.server.ThreadingHTTPServer(("127.0.0.1", 0), functools.partial(QuietFiles, directory=self.scratch)))
         threading.Thread(target=server.serve_forever).start()

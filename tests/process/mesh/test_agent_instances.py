@@ -72,6 +72,11 @@ class Admission(RecipeTest):
         says(self.recipe(LEDGER).await_up(), "is --mesh off")
         self.assertEqual(self.policy()["mesh"], "off")
 
+    def test_the_policy_turns_on_although_a_deny_hides_the_service(self):
+        self.local("auth deny pay --call pay")
+        says(self.recipe(LEDGER), "is now --mesh on")
+        self.assertEqual(self.policy()["mesh"], "on")
+
 
 class Renewals(RecipeTest):
     BROKER = with_lifetime(12)
