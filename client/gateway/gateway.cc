@@ -106,7 +106,7 @@ class WiredGateway final : public Gateway {
         admission_.prepare(*route);
     routes_.end_changes();
     for (Visit& visit : visits_)
-      if (visit.route && visit.route->is_retired && !visit.awaits_keys) admission_.retire(visit);
+      if (visit.route && !visit.awaits_keys) admission_.reroute(visit);
     check_readiness();
   }
 
@@ -171,7 +171,7 @@ class WiredGateway final : public Gateway {
       cut_off_.clear();
     if (std::exchange(trusted_logins_, admission_.trusts_logins()) && !trusted_logins_)
       for (Visit& visit : visits_)
-        if (visit.caller && !visit.route->given.is_public) visit.end_lasting(Ending::reconnect);
+        if (visit.caller && !visit.present_route().given.is_public) visit.end_lasting(Ending::reconnect);
     ++looks_;
     if (looks_ % 10 == 0)
       for (Visit& visit : visits_) visit.note_if_overdue();

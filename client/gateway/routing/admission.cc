@@ -3,6 +3,7 @@
 #include "client/gateway/routing/identify.h"
 #include "client/gateway/visits/cors.h"
 #include "client/gateway/visits/passed_fields.h"
+#include "protocol/base/words.h"
 
 namespace sluice::gateway {
 namespace {
@@ -37,6 +38,12 @@ bool turn_away(Visit& visit, Refusal refusal, std::string detail = {}, web::Fiel
   return false;
 }
 
+/// Whether a call reaches the same instances, with the same path.
+bool forward_alike(const Route& a, const Route& b) {
+  return !a.service.empty() && same_word(a.service, b.service) && a.sticky == b.sticky && a.affinity == b.affinity &&
+         a.strip == b.strip && (!a.strip || a.place.path == b.place.path);
+}
+
 bool check_key_and_size(Visit& visit) {
   const Route& route = visit.route->given;
   if (!route.key.empty()) {
@@ -66,15 +73,24 @@ void Admission::review(Visit& visit) {
   if (!visit.caller || visit.is_revoked()) return;
   CallerPtr same = desk_.logins.review(visit.caller, desk_.context.clock.wall());
   if (same == visit.caller) return;
-  same&& objection_to(*same, *visit.route).empty() ? visit.renew(std::move(same)) : visit.end_lasting(Ending::revoked);
+  same&& objection_to(*same, visit.present_route()).empty() ? visit.renew(std::move(same))
+                                                            : visit.end_lasting(Ending::revoked);
 }
 
-void Admission::retire(Visit& visit) const {
+void Admission::reroute(Visit& visit) const {
   const web::Head& request = visit.request();
   const Match now = table_.match(request.fields.get("host").value_or(""), request.path(), request.method);
-  const bool is_shut_out = now.kind == Match::Kind::found && !now.route->given.is_public &&
-                           (!visit.caller || !objection_to(*visit.caller, *now.route).empty());
-  visit.end_lasting(is_shut_out ? Ending::revoked : Ending::reconnect);
+  const LiveRoute& before = visit.present_route();
+  const bool is_found = now.kind == Match::Kind::found;
+  if (!before.is_retired && (!is_found || now.route.get() == &before)) return;
+  if (!is_found) return visit.end_lasting(Ending::reconnect);
+  const Route& route = now.route->given;
+  if (!route.is_public && (!visit.caller || !objection_to(*visit.caller, *now.route).empty()))
+    return visit.end_lasting(Ending::revoked);
+  // The cookie or the page's origin may not count any more.
+  const bool logs_in = route.is_public || (trusts_logins() && identify(visit, route).has_value());
+  if (!logs_in || !forward_alike(before.given, route)) visit.end_lasting(Ending::reconnect);
+  visit.successor = now.route;
 }
 
 bool Admission::find_route(Visit& visit) const {

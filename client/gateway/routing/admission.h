@@ -25,8 +25,9 @@ class Admission {
   void admit(Visit& visit);
   /// Checks a visit again after a change of `_auth`.
   void review(Visit& visit);
-  /// The visit's route has changed. That is a revocation if the new route does not admit the caller.
-  void retire(Visit& visit) const;
+  /// Checks a visit again after a change of the routes. A forwarded one goes on while its target and its caller's
+  /// right stay. The change is a revocation if the new route does not admit the caller.
+  void reroute(Visit& visit) const;
   /// Whether the copy of `_auth` is recent enough.
   bool trusts_logins() const { return auth_.stale_for() <= desk_.context.options.trust_stale; }
   /// Has the broker fetch an issuer's keys, at most once a second.

@@ -33,7 +33,7 @@ struct Desk {
 
 /// The reason why an answer without a foreseeable end must end.
 enum class Ending : std::uint8_t {
-  reconnect,  ///< the route has changed, the gateway stops, or it has missed revocations for too long
+  reconnect,  ///< the route leads elsewhere, the gateway stops, or it has missed revocations for too long
   expired,
   revoked,
 };
@@ -46,6 +46,8 @@ class Visit final : public web::Task, public RosterEntry {
   ~Visit() override;
 
   const web::Head& request() const { return exchange.request(); }
+  /// The route that decides whether the caller may stay.
+  const LiveRoute& present_route() const { return successor ? *successor : *route; }
   std::string_view principal() const { return caller ? caller->principal : broker::kAnonymous; }
   /// The principal, or the address of an anonymous caller.
   const std::string& caller_name() const { return caller ? caller->principal : remote.address_text; }
@@ -86,6 +88,7 @@ class Visit final : public web::Task, public RosterEntry {
   const Trace trace;
   // The admission sets these.
   RoutePtr route;
+  RoutePtr successor;  ///< it has taken over after a change, and `route` keeps the work
   CallerPtr caller;
   std::optional<std::string> key;  ///< of the records
   std::shared_ptr<Tally> tally;
