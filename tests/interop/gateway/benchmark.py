@@ -15,4 +15,4 @@ class Benchmark(unittest.TestCase):
         import bench_gateway
         rows = [row for row in bench_gateway.ROWS if row != "durable"]
         table = bench_gateway.run(argparse.Namespace(tests=rows, rounds=1, seconds=0.5, streams=1100, against=None))
-        self.assertEqual([figure.value > 0 for figure in table.figures], [True] * 12, table.plain())
+        self.assertEqual([figure.value > 0 for figure in table.figures], [True] * 14, table.plain())
