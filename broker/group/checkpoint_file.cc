@@ -194,6 +194,7 @@ Result<void> read_partition(const std::string& body, Checkpoint& out) {
          segment.has_first_aborted() ? std::optional(Offset(segment.first_aborted())) : std::nullopt});
   partition.log.compaction = {Offset(message.clean_end()), Offset(message.purged_below())};
   partition.log.compaction.filled_below = Offset(message.filled_below());
+  partition.log.compaction.requested_below = Offset(message.requested_below());
   for (const auto& note : message.notes())
     partition.log.compaction.notes.push_back({Offset(note.end()), note.time_ms(), note.provisional()});
   out.partitions.push_back(std::move(partition));
@@ -308,6 +309,7 @@ void CheckpointWriter::end_partition(const storage::LogState& log) {
   }
   message.set_clean_end(log.compaction.clean_end.value);
   message.set_filled_below(log.compaction.filled_below.value);
+  message.set_requested_below(log.compaction.requested_below.value);
   message.set_purged_below(log.compaction.purged_below.value);
   for (const storage::PassNote& note : log.compaction.notes) {
     auto& to = *message.add_notes();

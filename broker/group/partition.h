@@ -92,7 +92,6 @@ struct Partition {
   Offset trims_below{0};           ///< at the leader: a trim to this offset waits for followers with full disks
   Offset uncut_start{0};           ///< SegmentSwap has failed to cut the first segment at this start
   Term created_in{0};              ///< 0: it comes from a checkpoint
-  Offset compact_below{0};         ///< the offset behind the last request for compaction since the start
 };
 
 }  // namespace sluice::broker

@@ -31,8 +31,11 @@ Result<void> PartitionMachine::apply_append(const AppendCommand& append, const S
     if (auto kept = partition->latest->apply(append.batch); !kept) return kept;
   partition->log->append(payload.slice(append.batch_offset, append.batch.size()), time_ms);
   partition->appended_bytes += append.batch.size();
-  if (!group_.compacted.empty() && requests_compaction(as_text(append.batch)))
-    partition->compact_below = header->next_offset();
+  if (!group_.compacted.empty() && requests_compaction(as_text(append.batch))) {
+    storage::CompactionState compaction = partition->log->compaction();
+    compaction.requested_below = header->next_offset();
+    partition->log->set_compaction(std::move(compaction));
+  }
   spill_.count(*partition);
   group_.context.observer.partition_changed(append.partition, false);
   if (pending) {

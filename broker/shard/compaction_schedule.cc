@@ -7,8 +7,8 @@ namespace sluice::broker {
 
 /// Only a topic with a limit for its lag takes requests. Its owner has accepted passes that free little.
 bool CompactionSchedule::follows_request(const CompactionFacts& facts) const {
-  return facts.requested_below > last_.scanned_to && facts.now >= next_request_ &&
-         facts.settings.compaction.max_lag_ms != kNoTimeLimit;
+  return facts.requested_below > std::max(last_.scanned_to, facts.log.compaction.clean_end) &&
+         facts.now >= next_request_ && facts.settings.compaction.max_lag_ms != kNoTimeLimit;
 }
 
 bool CompactionSchedule::take_roll(const CompactionFacts& facts) {

@@ -49,7 +49,7 @@ CompactionFacts Compactor::facts_of(const Target& target) const {
           .wall_ms = context_.time.now(context_.clock).count(),
           .now = context_.clock.steady(),
           .may_purge = may_purge(target.replica->group()),
-          .requested_below = target.partition->compact_below};
+          .requested_below = log.compaction().requested_below};
 }
 
 bool Compactor::may_purge(RaftGroupId group) const {

@@ -271,6 +271,7 @@ void Copier::end_partition(CheckpointedPartition& wanted) {
       std::max(compaction.purged_below, std::min(purged_at_start_.value_or(Offset(0)), log_->end_offset()));
   compaction.filled_below =
       std::max({compaction.filled_below, wanted.log.compaction.filled_below, wanted.log.compaction.clean_end});
+  compaction.requested_below = wanted.log.compaction.requested_below;
   log_->set_compaction(std::move(compaction));
   log_->mark();
   log_->sync(resume([this, &wanted](Result<storage::LogState> synced) {

@@ -111,6 +111,7 @@ struct CompactionState {
   Offset purged_below{0};            ///< the offset behind the last purged tombstone or abort marker
   std::vector<PassNote> notes = {};  ///< oldest first; of the passes that have left something to purge
   Offset filled_below{0};            ///< repairs and copies may have left gaps below it. Only figures use it
+  Offset requested_below{0};         ///< the offset behind the last request for a pass
   friend bool operator==(const CompactionState&, const CompactionState&) = default;
 };
 

@@ -167,7 +167,8 @@ bool Repair::frees_space() const {
 void Repair::replace_segments() {
   log_.set_compaction(
       {.purged_below = log_.purged_below() > at_ ? log_.purged_below() : purged_below_,
-       .filled_below = std::max({filled_below_, log_.compaction().filled_below, log_.compaction().clean_end})});
+       .filled_below = std::max({filled_below_, log_.compaction().filled_below, log_.compaction().clean_end}),
+       .requested_below = log_.compaction().requested_below});
   for (const storage::StoredSegment& segment : std::exchange(written_, {})) log_.replace(segment.state, segment.next);
   if (preferred_ == NodeId()) site_.stats.repaired_bytes += search_.fetched_bytes();
   site_.stats.trimmed_offsets += trimmed_offsets_;

@@ -142,6 +142,24 @@ TEST_F(Compacting, TinyTombstonesWaitForTheLagOrForARequest) {
   EXPECT_EQ(counters().compaction_passes, passes) << "a request counts once";
 }
 
+TEST_F(Compacting, ARequestOutlastsARestartAndCountsOnce) {
+  create({.max_lag_ms = 600'000});
+  put("a", "1");
+  put("a", {});
+  put("kept", std::string(2'000, 'x'));
+  put(kCompactNowKey, {});
+  put("last", "1");  // the last batch stays dirty, so it must be a small share and no request
+  m.checkpoint();
+  ASSERT_EQ(counters().compaction_passes, 0U);
+  ASSERT_TRUE(m.crash());
+  EXPECT_EQ(after(Seconds(20)).front(), "(null)");
+  put("b", "2");
+  m.checkpoint();
+  ASSERT_TRUE(m.crash());
+  m.run(Seconds(20));
+  EXPECT_EQ(counters().compaction_passes, 0U);
+}
+
 TEST_F(Compacting, ATopicWithoutALimitForItsLagTakesNoRequest) {
   create({});
   put(kCompactNowKey, {});
