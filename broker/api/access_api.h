@@ -121,6 +121,9 @@ class AccessApi {
   }
   /// Records a denial, and returns its error. `is_prefix` is as in Denial::of().
   virtual Error deny(const Caller& caller, Right right, std::string_view name, bool is_prefix = false) = 0;
+  /// Records that a gateway has denied `user` an operation on a repository. Errors: unauthorized, invalid_argument.
+  virtual Result<void> note_registry_denial(const Caller& gateway, const std::string& user, std::string_view operation,
+                                            std::string_view repository) = 0;
 
   /// `address` is the client's, for the log. Errors: unauthenticated, with kLoginFailed.
   virtual Result<Login> log_in(const Credential& credential, std::string_view address) = 0;

@@ -40,6 +40,8 @@ struct ReadRowsRequest {
   /// administrators are left out, because a person may have chosen the secret.
   bool with_hashes = false;
   bool only_current = false;  ///< the read fails with not_ready if this node may lack acknowledged writes
+  /// Of `_discovery`, without `follow`: a gateway gets the versions of any service's instances, but not their addresses.
+  bool only_versions = false;
 };
 /// Its destruction ends the read. No page comes after that.
 class RowReader {

@@ -106,7 +106,8 @@ void NativeReads::read_rows(NativeCallPtr call) {
          .follow = asked->follow(),
          .names = {asked->names().begin(), asked->names().end()},
          .with_hashes = asked->with_hashes(),
-         .only_current = asked->only_current()},
+         .only_current = asked->only_current(),
+         .only_versions = asked->only_versions()},
         {.follow = asked->follow()}, asked->with_verifiers() && asked->table() == kAuthTable);
 }
 

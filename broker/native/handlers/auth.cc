@@ -77,6 +77,12 @@ void collect_auth_status(NativeCallPtr call, const CertificateInfo& certificate)
 void handle_auth_status(NativeCallPtr call) {
   const auto asked = call->parse<native::pb::AuthStatus>();
   if (!asked) return;
+  if (asked->has_denied()) {
+    const auto& denied = asked->denied();
+    const auto noted = call->broker().access().note_registry_denial(*call->caller(), denied.user(), denied.operation(),
+                                                                    denied.repository());
+    return noted ? answer_auth_status(*call, {}, {}) : call->fail(noted.error());
+  }
   NativeContext& context = call->context();
   if (!asked->with_ca() || !context.certificates) return collect_auth_status(std::move(call), {});
   context.certificates->describe(

@@ -6,6 +6,7 @@
 #include "broker/service/cluster/stored_formats.h"
 #include "broker/service/tables/platform_service.h"
 #include "protocol/base/utf8.h"
+#include "protocol/platform/image_rights.h"
 
 namespace sluice::broker {
 
@@ -91,6 +92,22 @@ Error AccessService::deny(const Caller& caller, Right right, std::string_view na
   const Denial denial = Denial::of(caller.login, of(caller), right, name, is_prefix);
   node_->note_denial(denial, caller.address, context_.clock);
   return denial.error();
+}
+
+Result<void> AccessService::note_registry_denial(const Caller& gateway, const std::string& user,
+                                                 std::string_view operation, std::string_view repository) {
+  constexpr std::size_t kMostUserBytes = 512;
+  if (auto allowed = require(gateway, kToActAsGateway, kClusterName); !allowed) return allowed;
+  if (user.size() > kMostUserBytes || !is_printable(user))
+    return fail(Errc::invalid_argument, "the user of a denial has up to 512 bytes without control characters");
+  for (const Right right : {kToPull, kToPush, kToDeleteImages}) {
+    if (operation_name(right.operation) != operation) continue;
+    const Login login{Login::Kind::user, user};
+    node_->note_denial(Denial::of(login, view().access_of(login), right, repository_rule_name(repository)),
+                       gateway.address, context_.clock);
+    return {};
+  }
+  return fail(Errc::invalid_argument, "the operation on a repository is read, write or delete");
 }
 
 Result<void> AccessService::refresh_issuer(const Caller& caller, const std::string& name) {

@@ -35,6 +35,8 @@ class AccessService final : public AccessApi {
   Watch watch(UniqueFunction<void()> changed) override;
   WallTime now() const override { return context_.cluster_time(); }
   Error deny(const Caller& caller, Right right, std::string_view name, bool is_prefix = false) override;
+  Result<void> note_registry_denial(const Caller& gateway, const std::string& user, std::string_view operation,
+                                    std::string_view repository) override;
   Result<Login> log_in(const Credential& credential, std::string_view address) override {
     return logins_.log_in(credential, address);
   }

@@ -11,7 +11,21 @@
 namespace sluice::broker {
 namespace {
 constexpr Right kToRegister{Resource::service, Operation::serve};
+
+RowPage with_only_versions(RowPage page) {
+  const auto rows = std::exchange(page.rows, {});
+  const auto instances = std::exchange(page.instances, {});
+  for (std::size_t nth = 0; nth < instances.size(); ++nth) {
+    if (!instances[nth]) continue;
+    const auto row = std::make_shared<Row>();
+    row->key = rows[nth]->key;
+    row->revision = rows[nth]->revision;
+    page.rows.push_back(row);
+    page.instances.push_back(std::make_shared<const Instance>(Instance{.version = instances[nth]->version}));
+  }
+  return page;
 }
+}  // namespace
 
 // ---- Rows ----
 
@@ -145,6 +159,11 @@ std::unique_ptr<RowReader> PlatformGate::read_rows(const CallerPtr& caller, Read
   request.with_hashes = request.with_hashes && request.table == kAuthTable && !caller->login.is_anonymous();
   if (context_.auth.is_unchecked(caller->login) && !request.with_hashes)
     return services_.rows().read_rows(caller, std::move(request), std::move(sink));
+  if (request.only_versions && request.table == kDiscoveryTable && !request.follow &&
+      services_.access().allows(*caller, kToActAsGateway, kClusterName))
+    return services_.rows().read_rows(
+        caller, std::move(request),
+        [sink = std::move(sink)](Result<RowPage> page) mutable { sink(std::move(page).map(with_only_versions)); });
   return std::make_unique<GuardedReader>(*this, caller, std::move(request), std::move(sink));
 }
 

@@ -57,6 +57,19 @@ Pending<CheckedCredential> Admin::check_credential(std::string credential, Timeo
                                                                       true, timeout, convert, native::kFeatureIssuers);
 }
 
+Pending<void> Admin::report_registry_denial(std::string_view user, std::string_view operation,
+                                            std::string_view repository, Timeout timeout) const {
+  if (!impl_) return kNoAuthAdmin;
+  auto question = std::make_shared<native::pb::AuthStatus>();
+  auto& denied = *question->mutable_denied();
+  denied.set_user(to_utf8(user));
+  denied.set_operation(to_utf8(operation));
+  denied.set_repository(to_utf8(repository));
+  return impl_->ask<void, native::pb::AuthStatusReply>(
+      native::FrameKind::auth_status, question, true, timeout,
+      [](const native::pb::AuthStatusReply&) { return Result<void>(); }, native::kFeatureAuth);
+}
+
 Pending<void> Admin::refresh_issuer(std::string name, Timeout timeout) const {
   if (!impl_) return kNoAuthAdmin;
   auto question = std::make_shared<native::pb::RefreshIssuer>();

@@ -157,6 +157,22 @@ Pending<Catalog> Admin::routes(Timeout timeout) const {
                                    [](const ChangedRows& rows) { return catalog_of(rows, ""); });
 }
 
+Pending<std::vector<std::string>> Admin::instance_versions(const std::string& service, Timeout timeout) const {
+  using Versions = std::vector<std::string>;
+  if (!impl_) return kNoDiscoveryAdmin;
+  auto question = read_of_service(service);
+  if (!question) return impl_->core->refuse<Versions>(question.error());
+  (*question)->set_only_versions(true);
+  return impl_->read_rows<Versions>(std::move(*question), native::kFeatureDiscovery, timeout,
+                                    [](const ChangedRows& rows) {
+                                      Versions versions;
+                                      for (const auto& [key, told] : rows.by_key)
+                                        if (told.row().has_instance())
+                                          versions.push_back(told.row().instance().version());
+                                      return versions;
+                                    });
+}
+
 Pending<std::string> Admin::register_instance(const RegisterOptions& options, Timeout timeout) const {
   if (!impl_) return kNoDiscoveryAdmin;
   auto question = registration_of(options);

@@ -325,6 +325,8 @@ class Admin {
   /// Returns the instances, route and policy of a service (sluice/discovery.h), or those of all. The calls for
   /// discovery fail with `unsupported` if the node is of an earlier release.
   Pending<sluice_discovery::Catalog> catalog(std::string service = {}, Timeout timeout = {}) const;
+  /// Returns the version of each registered instance of a service. It needs the rights of catalog(), or ClusterAction.
+  Pending<std::vector<std::string>> instance_versions(const std::string& service, Timeout timeout = {}) const;
   /// As catalog(), but with only the routes and rollouts of all services.
   Pending<sluice_discovery::Catalog> routes(Timeout timeout = {}) const;
   /// Registers a program that can't do it by itself, such as a database. It needs a host and a port.
@@ -381,6 +383,9 @@ class Admin {
   /// Asks for a fetch of an issuer's keys, which happens once in 10 s at most. The call does not wait for the fetch:
   /// follow_auth() brings new keys. It needs ClusterAction. Errors: unauthorized, not_found.
   Pending<void> refresh_issuer(std::string name, Timeout timeout = {}) const;
+  /// Adds a registry's denial to auth_status(). The operation is read, write or delete. It needs ClusterAction.
+  Pending<void> report_registry_denial(std::string_view user, std::string_view operation, std::string_view repository,
+                                       Timeout timeout = {}) const;
   /// Returns the mesh's CAs (sluice/mesh.h), and the callers of `services`. The callers of a service need Serve on it,
   /// or Describe on the cluster. Errors: unsupported (by a node of an earlier release).
   Pending<sluice_mesh::MeshState> mesh(std::vector<std::string> services = {}, Timeout timeout = {}) const;

@@ -27,6 +27,9 @@ struct FakeAccess final : FakeAuthView, AccessApi, MeshApi {
   bool lacks_key(std::string_view) const override { return false; }
   void await_key(std::string, UniqueFunction<void()>) override {}
   Result<void> refresh_issuer(const Caller&, const std::string&) override { return {}; }
+  Result<void> note_registry_denial(const Caller&, const std::string&, std::string_view, std::string_view) override {
+    return {};
+  }
   void webhook_secrets(const CallerPtr&, std::string,
                        UniqueFunction<void(Result<std::vector<std::string>>)> done) override {
     done(fail(Errc::not_found, "there is no such webhook"));

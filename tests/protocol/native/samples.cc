@@ -607,6 +607,7 @@ void add_rows(Samples& out) {
     m.set_follow(true);
     m.set_with_verifiers(true);
     m.set_with_hashes(true);
+    m.set_only_versions(true);
     m.set_only_current(true);
   });
   out.add<pb::Rows>(FrameKind::rows, 26, [](pb::Rows& m) {
@@ -712,7 +713,12 @@ void add_instances(Samples& out) {
 }
 
 void add_auth(Samples& out) {
-  out.add<pb::AuthStatus>(FrameKind::auth_status, 33, [](pb::AuthStatus& m) { m.set_with_ca(true); });
+  out.add<pb::AuthStatus>(FrameKind::auth_status, 33, [](pb::AuthStatus& m) {
+    m.set_with_ca(true);
+    m.mutable_denied()->set_user("ci");
+    m.mutable_denied()->set_operation("write");
+    m.mutable_denied()->set_repository("shop/orders");
+  });
   out.add<pb::AuthStatusReply>(FrameKind::auth_status_reply, 33, [](pb::AuthStatusReply& m) {
     m.set_principal("User:anna");
     m.set_administrator(true);

@@ -273,7 +273,7 @@ def vectors():
         (p, "CHANGE_GROUP", 25, ChangeGroup(name="billing", positions=[GroupCommit.Part(topic="orders.created", partition=7, offset=43)],
                                             remove_member="pod-1", muted=False, check_rights=True)),
         (p, "READ_ROWS", 26, ReadRows(table="_config", prefixes=["config/", "other/"], revision=90, follow=True, with_verifiers=True, names=["db.pool"],
-                                      with_hashes=True, only_current=True)),
+                                      with_hashes=True, only_current=True, only_versions=True)),
         (n, "ROWS", 26, Rows(rows=[a_row(), Row(key="other/gone", removed=True, revision=92)], whole=True, synced=True, revision=92)),
         (p, "WRITE_ROWS", 27, WriteRows(table="_config", comment="black friday", validate_only=True, parts=[
             WriteRows.Part(key="a", value_bytes=2, expected_revision=0, flags=7), WriteRows.Part(key="b")]), b"64"),
@@ -291,7 +291,7 @@ def vectors():
         (n, "INSTANCE_EVENT", 29, InstanceEvent(what=InstanceEvent.REMOVED, state=DOWN)),
         (p, "LIST_SERVERS", 32, ListServers(service="orders")),
         (n, "SERVERS", 32, Servers(servers=[Servers.Server(subject="orders.price", client_name="shop", address="10.0.0.7:51234", registered=True)])),
-        (p, "AUTH_STATUS", 33, AuthStatus(with_ca=True)),
+        (p, "AUTH_STATUS", 33, AuthStatus(with_ca=True, denied=AuthStatus.Denied(user="ci", operation="write", repository="shop/orders"))),
         (n, "AUTH_STATUS_REPLY", 33, AuthStatusReply(
             principal="User:anna", administrator=True, roles=["admin"], requires_login=True, requires_tls=True,
             complete=True, node_time_ms=NOON, ca_pem="PEM", ca_pin="sha256:00", certificate_expiry_time_ms=NOON + 1,
