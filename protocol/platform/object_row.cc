@@ -30,6 +30,7 @@ bool read_row_field(std::string_view name, std::string_view text, ObjectRow& row
   if (name == "reserved") return read_row_number(text, row.reserved);
   if (name == "time") return read_row_number(text, row.time_ms);
   if (name == "expires") return read_row_number(text, row.expires_ms);
+  if (name == "claimed") return read_row_number(text, row.claimed);
   if (name == "extents") return read_row_extents(text, row.extents);
   if (name == "id") row.upload = text;
   if (name == "digest") row.digest = text;
@@ -64,6 +65,7 @@ std::string encode_object_row(const ObjectRow& row) {
   for (const ObjectExtent& extent : row.extents)
     value += fmt::format("{}{}:{}:{}:{}", &extent == row.extents.data() ? " extents=" : ",", extent.first_chunk,
                          extent.offset, extent.last_offset, extent.bytes);
+  if (row.claimed > 0) value += fmt::format(" claimed={}", row.claimed);
   if (!row.digest.empty()) value.append(" digest=").append(row.digest);
   if (!row.note.empty()) value.append(" note=").append(row.note);
   return value;

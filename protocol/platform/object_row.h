@@ -34,8 +34,9 @@ struct ObjectRow {
   std::int64_t time_ms = 0;     ///< of an upload's last write, of storing an object, or of the move to the trash
   std::int64_t expires_ms = 0;  ///< 0 = never
   std::vector<ObjectExtent> extents = {};
-  std::string digest = {};  ///< of an object: `sha256:HEX`
-  std::string note = {};    ///< of an upload
+  std::string digest = {};    ///< of an object: `sha256:HEX`
+  std::string note = {};      ///< of an upload
+  std::uint64_t claimed = 0;  ///< of an upload: others leave it room to grow to this size
 
   std::uint64_t size() const;
   std::uint32_t chunks_of(const ObjectExtent& extent) const { return (extent.bytes - 1) / chunk_bytes + 1; }

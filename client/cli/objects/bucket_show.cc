@@ -87,8 +87,6 @@ int print_bucket(const Session& session, const Bucket& bucket, const BucketUsage
                                                                 rows, session.terminal.colour_out)));
   if (!rows.empty())
     session.note("an upload can hold 32 MiB more than it has saved; `collect --now --idle 15m` ends the idle ones");
-  if (usage.bucket.name == kImageBucket)
-    session.note("the blobs of removed images count as objects for a day, or until `sluice image collect --now`");
   return status;
 }
 

@@ -26,8 +26,10 @@ using namespace sluice::objects;
 
 namespace {
 
-constexpr std::uint64_t kChunkOverheadBytes = 112;  ///< the most for the heads of its batch and record, and its key
 constexpr Nanos kCompactionRequestPause = std::chrono::seconds(10);
+
+/// A large index takes long to count.
+Nanos pause_after_count(const BucketIndex& index) { return std::chrono::seconds(index.size_bytes() >> 22); }
 
 BucketOptions within_limits(BucketOptions options) {
   const BucketOptions most;
@@ -45,6 +47,7 @@ std::string full_text(const BucketUsage& usage, std::uint64_t bytes) {
   std::string text =
       fmt::format("has no room for {} more: it uses {} of {}, and {} of it is garbage. ", size_text(bytes),
                   size_text(bucket.used_bytes), size_text(bucket.max_bytes), size_text(usage.garbage_bytes));
+  if (bucket.used_bytes + bytes <= bucket.max_bytes) text += "Other uploads of the last minute have claimed the rest. ";
   if (usage.garbage_bytes > 0) text += fmt::format("`sluice {} --now` frees garbage. ", collect);
   if (usage.uploads > 0)
     text += fmt::format(
@@ -125,30 +128,23 @@ void Bucket::Impl::keep_hash(const std::string& upload, PausedHash hash) {
 void Bucket::Impl::survey(bool create, const Done<BucketState>& done) {
   const Done<BucketState> described = or_fail(done, [self = shared_from_this(), done](const BucketState& state) {
     self->stopped = state.stopped;
-    self->index.catch_up(or_fail(done, [self, state, done] { done(state); }));
+    self->index.catch_up(or_fail(done, [self, whole = state, done]() mutable {
+      self->add_unserved_bytes(whole);
+      done(whole);
+    }));
   });
   create ? topics.describe_or_create(options.limits, described) : topics.describe(described);
 }
 
-BucketUsage Bucket::Impl::usage(const BucketInfo& info) const {
-  BucketUsage usage{.bucket = info, .index_bytes = index.size_bytes()};
-  std::uint64_t live_bytes = 0;
-  for (const std::string_view kind : {kObjectRows, kUploadRows, kTrashRows})
-    index.scan(kind, {}, [&, now = now_ms()](const KeyValueEntry& entry) {
-      const std::optional<ObjectRow> row = row_of(entry);
-      if (!row) return true;
-      if (kind == kTrashRows || row->is_expired(now)) {
-        usage.trash_bytes += row->size();
-        return true;
-      }
-      ++(kind == kObjectRows ? usage.objects : usage.uploads);
-      (kind == kObjectRows ? usage.object_bytes : usage.upload_bytes) += row->size();
-      for (const ObjectExtent& extent : row->extents)
-        live_bytes += extent.bytes + row->chunks_of(extent) * kChunkOverheadBytes;
-      return true;
-    });
-  usage.garbage_bytes = std::max(usage.trash_bytes, info.used_bytes - std::min(info.used_bytes, live_bytes));
-  return usage;
+void Bucket::Impl::add_unserved_bytes(BucketState& state) {
+  for (std::int32_t at = 0; at < std::ssize(state.partitions); ++at) {
+    if (!state.partitions[static_cast<std::size_t>(at)].error) continue;
+    if (const SteadyTime now = core->runtime->clock().steady(); now >= next_listing_) {
+      listed_bytes_ = listed_bytes(index);
+      next_listing_ = now + pause_after_count(index);
+    }
+    state.info.used_bytes += listed_bytes_[at];
+  }
 }
 
 void Bucket::Impl::refuse_as_full(const BucketState& state, std::uint64_t bytes, const Done<void>& done) {
@@ -156,7 +152,7 @@ void Bucket::Impl::refuse_as_full(const BucketState& state, std::uint64_t bytes,
     const SteadyTime now = core->runtime->clock().steady();
     if (now >= next_usage_) {
       usage_when_full_ = usage(state.info);
-      next_usage_ = now + std::chrono::seconds(index.size_bytes() >> 22);  // a large index takes long to count
+      next_usage_ = now + pause_after_count(index);
     }
     const BucketUsage& used = usage_when_full_;
     std::set<std::int32_t> partitions;

@@ -7,7 +7,7 @@
 #include <limits>
 
 #include "client/core/objects/bucket_data.h"
-#include "client/core/objects/bucket_index.h"
+#include "client/core/objects/bucket_space.h"
 #include "client/core/objects/bucket_topics.h"
 #include "client/core/objects/chunk_window.h"
 #include "client/core/objects/content_hash.h"
@@ -61,7 +61,9 @@ struct sluice_objects::Bucket::Impl : std::enable_shared_from_this<Impl> {
   /// Errors: conflict.
   sluice::Result<void> check_revision(const std::string& object, std::optional<std::int64_t> expected) const;
   std::vector<ObjectInfo> list(const ObjectQuery& query) const;
-  BucketUsage usage(const BucketInfo& info) const;
+  BucketUsage usage(const BucketInfo& info) const { return sluice::objects::count_usage(index, info, now_ms()); }
+  /// A partition without a leader tells no size, so its rows stand in.
+  void add_unserved_bytes(sluice::objects::BucketState& state);
   void remove(const std::string& object, std::optional<std::int64_t> revision, sluice::SteadyTime deadline,
               const sluice::objects::Done<void>& done);
   void keep_hash(const std::string& upload, sluice::objects::PausedHash hash);
@@ -87,5 +89,6 @@ struct sluice_objects::Bucket::Impl : std::enable_shared_from_this<Impl> {
 
  private:
   BucketUsage usage_when_full_;
-  sluice::SteadyTime next_usage_{0}, next_compaction_{0};
+  std::map<std::int32_t, std::uint64_t> listed_bytes_;
+  sluice::SteadyTime next_usage_{0}, next_listing_{0}, next_compaction_{0};
 };

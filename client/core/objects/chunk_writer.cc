@@ -10,6 +10,11 @@ constexpr Nanos kRenewRowAfter = std::chrono::minutes(10);
 constexpr std::int64_t kCallEveryMs = 1000;
 constexpr int kAbortAttempts = 16;
 constexpr std::uint32_t kClusterChunksInOne = 4;
+/// Between two checks, a writer takes one of so many shares of the free space.
+constexpr std::uint64_t kSharesOfRoom = 64, kLargestShareBytes = 32U << 20, kTightShareBytes = 4U << 20;
+/// The latest chunks of a rival count twice until its next write, so a writer waits a little before it gives up.
+constexpr int kClaimAttempts = 20;
+constexpr Nanos kClaimPause = std::chrono::milliseconds(100);
 
 bool is_in_cluster(const Bucket::Impl& bucket) { return bucket.core->cluster.nodes().size() > 1; }
 }  // namespace
@@ -29,7 +34,9 @@ ChunkWriter::ChunkWriter(BucketPtr bucket, ObjectRow row, std::int64_t revision)
       row_(std::move(row)),
       revision_(revision),
       next_number_(row_.reserved),
-      saved_at_(now()) {}
+      saved_at_(now()) {
+  row_.claimed = 0;
+}
 
 Error ChunkWriter::fail(const Error& why) {
   if (!failure_) failure_ = why.code == ErrorCode::unknown_topic ? no_bucket(bucket_->name) : why;
@@ -54,7 +61,8 @@ void ChunkWriter::send(std::deque<std::string>& chunks, bool all, const Done<voi
     const std::string_view chunk = std::string_view(chunks.front()).substr(0, row_.chunk_bytes);
     const auto bytes = static_cast<std::uint32_t>(chunk.size());
     if (in_flight_.size() >= most_in_flight()) return await_oldest(again);
-    if (next_number_ == row_.reserved || bytes > room_bytes_) return find_room(bytes, again);
+    if (next_number_ == row_.reserved || bytes > room_bytes_ || now() - claimed_at_ > kClaimLife / 2)
+      return find_room(bytes, again);
     in_flight_.push_back(
         {next_number_, bytes, now(), bucket_->data.publish(row_.partition, {row_.upload, next_number_}, chunk)});
     ++next_number_;
@@ -114,25 +122,80 @@ Result<void> ChunkWriter::add_to_extents(std::uint32_t number, std::uint32_t byt
   return {};
 }
 
-// ---- The row ----
+// ---- Space ----
 
-void ChunkWriter::begin(const BucketState& state, const Done<void>& done) {
-  ttl_ = state.info.ttl;
-  room_bytes_ = state.free_bytes();
-  reserve(done);
+void ChunkWriter::begin(const BucketState& state, std::uint64_t expected_size, const Done<void>& done) {
+  claim_room(state, expected_size, done);
+}
+
+std::uint64_t ChunkWriter::sent_bytes() const {
+  std::uint64_t bytes = row_.size();
+  for (const Flight& flight : in_flight_) bytes += flight.bytes;
+  return bytes;
+}
+
+/// The heads of its first chunks don't count, so that a small bucket takes an object of its own size.
+std::uint64_t ChunkWriter::available_in(const BucketState& state, std::uint64_t of_others) const {
+  const std::uint64_t heads = std::min(row_.size(), kLargestShareBytes) / row_.chunk_bytes * kChunkOverheadBytes;
+  const std::uint64_t most = state.info.max_bytes + heads;
+  return most - std::min(most, state.info.used_bytes + (sent_bytes() - row_.size()) + of_others);
 }
 
 void ChunkWriter::find_room(std::uint64_t bytes, const Done<void>& done) {
-  bucket_->topics.describe(or_fail(done, [this, bytes, done](const BucketState& state) {
-    ttl_ = state.info.ttl;
-    room_bytes_ = state.free_bytes();
-    for (const Flight& flight : in_flight_) room_bytes_ -= std::min<std::uint64_t>(room_bytes_, flight.bytes);
-    if (bytes <= room_bytes_) return next_number_ == row_.reserved ? reserve(done) : done({});
-    if (!in_flight_.empty()) return await_oldest(done);  // these may have counted twice
-    // The row gets all chunks, so that they don't count as garbage, and the upload can resume behind them.
-    pause(or_fail(done, [this, state, bytes, done] { bucket_->refuse_as_full(state, bytes, done); }));
+  if (is_tight_ && !in_flight_.empty()) return await_oldest(done);
+  bucket_->topics.describe(or_fail(done, [this, bytes, done](BucketState state) {
+    bucket_->add_unserved_bytes(state);
+    bytes <= available_in(state, 0) ? claim_room(state, bytes, done) : refuse(state, bytes, done);
   }));
 }
+
+void ChunkWriter::claim_room(const BucketState& state, std::uint64_t bytes, const Done<void>& done) {
+  ttl_ = state.info.ttl;
+  const bool is_held = bytes == 0 || (sent_bytes() + bytes <= row_.claimed && now() - claimed_at_ < kClaimLife);
+  row_.claimed = std::max(row_.claimed, sent_bytes() + bytes);
+  reserve(or_fail(done, [this, state, is_held, done] {
+    const std::uint64_t available =
+        available_in(state, claimed_by_others(bucket_->index, revision_, bucket_->now_ms()));
+    const bool is_ample = available >= row_.claimed - sent_bytes() + kSharesOfRoom * kTightShareBytes;
+    if (!is_held && !is_ample) return confirm_claim(kClaimAttempts, done);
+    take_room(available);
+    done({});
+  }));
+}
+
+/// It reads the claims before the sizes. So the bytes of a rival that finishes meanwhile are in at least one of them.
+void ChunkWriter::confirm_claim(int attempts, const Done<void>& done) {
+  if (failure_) return done(*failure_);
+  if (!in_flight_.empty())
+    return await_oldest(or_fail(done, [this, attempts, done] { confirm_claim(attempts, done); }));
+  const std::uint64_t of_others = claimed_by_others(bucket_->index, revision_, bucket_->now_ms());
+  bucket_->topics.describe(or_fail(done, [this, attempts, of_others, done](BucketState state) {
+    bucket_->add_unserved_bytes(state);
+    const std::uint64_t needed = row_.claimed - sent_bytes(), available = available_in(state, of_others);
+    if (needed <= available) {
+      take_room(available);
+      return done({});
+    }
+    if (attempts == 1 || needed > available_in(state, 0)) return refuse(state, needed, done);
+    bucket_->core->runtime->clock().call_after(kClaimPause,
+                                               [this, attempts, done] { confirm_claim(attempts - 1, done); });
+  }));
+}
+
+void ChunkWriter::take_room(std::uint64_t available_bytes) {
+  const std::uint64_t share = std::min(available_bytes / kSharesOfRoom, kLargestShareBytes);
+  room_bytes_ = std::max(share, std::min<std::uint64_t>(row_.claimed - sent_bytes(), row_.chunk_bytes));
+  is_tight_ = share < kTightShareBytes;
+  claimed_at_ = now();
+}
+
+void ChunkWriter::refuse(const BucketState& state, std::uint64_t bytes, const Done<void>& done) {
+  if (!in_flight_.empty()) return await_oldest(done);  // these may have counted twice
+  // The row gets all chunks, so that they don't count as garbage, and the upload can resume behind them.
+  pause(or_fail(done, [this, state, bytes, done] { bucket_->refuse_as_full(state, bytes, done); }));
+}
+
+// ---- The row ----
 
 void ChunkWriter::reserve(const Done<void>& done) {
   if (next_number_ >= kMaxChunkNumbers)
@@ -142,7 +205,8 @@ void ChunkWriter::reserve(const Done<void>& done) {
 }
 
 void ChunkWriter::pause(const Done<void>& done) {
-  if (!has_news_) return done(check_row());
+  const bool had_claim = std::exchange(row_.claimed, 0) > row_.size();
+  if (!has_news_ && !had_claim) return done(check_row());
   row_.reserved = next_number_;
   save(done);
 }
@@ -170,6 +234,7 @@ void ChunkWriter::save(const Done<void>& done) {
 ObjectRow ChunkWriter::written() const {
   ObjectRow row = row_;
   row.reserved = next_number_;
+  row.claimed = 0;
   return row;
 }
 

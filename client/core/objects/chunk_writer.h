@@ -5,6 +5,7 @@
 //   row's tombstones cover all chunks.
 // - The extents list only chunks whose outcomes were checked, in order. Only a failed writer has holes.
 // - Each write of the row expects this writer's last revision. The first failure ends the writer.
+// - The row claims space before the writer counts the claims of others. So one of two rivals sees the other.
 //
 // Thread safety: the loop's thread, with one call at a time besides abort().
 // Owner: Upload::Impl, which each `done` must keep alive.
@@ -22,7 +23,7 @@ class ChunkWriter {
   ChunkWriter(BucketPtr bucket, ObjectRow row, std::int64_t revision);
 
   /// Writes the first row of a new upload.
-  void begin(const BucketState& state, const Done<void>& done);
+  void begin(const BucketState& state, std::uint64_t expected_size, const Done<void>& done);
   /// Sends the full chunks of the queue, and removes them. With `all`, it also sends the rest, and awaits all outcomes.
   void send(std::deque<std::string>& chunks, bool all, const Done<void>& done);
   /// After send() with `all`: writes the extents into the row, and gives the unused numbers back.
@@ -54,6 +55,13 @@ class ChunkWriter {
   void await_oldest(const Done<void>& done);
   Result<void> add_to_extents(std::uint32_t number, std::uint32_t bytes, std::int64_t offset);
   void find_room(std::uint64_t bytes, const Done<void>& done);
+  void claim_room(const BucketState& state, std::uint64_t bytes, const Done<void>& done);
+  void confirm_claim(int attempts, const Done<void>& done);
+  void take_room(std::uint64_t available_bytes);
+  void refuse(const BucketState& state, std::uint64_t bytes, const Done<void>& done);
+  std::uint64_t sent_bytes() const;
+  /// The bucket's free space, less the chunks in flight and the claims of others.
+  std::uint64_t available_in(const BucketState& state, std::uint64_t of_others) const;
   void reserve(const Done<void>& done);
   void save(const Done<void>& done);
   void move_to_trash(int attempts, const Done<void>& done);
@@ -64,8 +72,9 @@ class ChunkWriter {
   std::int64_t revision_;
   std::string sent_row_;  ///< tells this writer's unanswered write from that of a rival
   std::uint32_t next_number_;
-  SteadyTime saved_at_;
-  std::uint64_t room_bytes_ = 0;  ///< of the bucket, less the chunks since the last check
+  SteadyTime saved_at_, claimed_at_{0};
+  std::uint64_t room_bytes_ = 0;  ///< it may send so much before the next check of the space
+  bool is_tight_ = false;         ///< the bucket is nearly full, so the row must list all chunks at each check
   std::optional<Millis> ttl_;
   std::deque<Flight> in_flight_;
   int unsettled_ = 0;      ///< the chunks that have left that queue, and may still arrive

@@ -67,8 +67,10 @@ void add_upload(const BucketPtr& bucket, const BucketState& state, const UploadO
                       .note = options.note};
   const auto upload = std::make_shared<Upload::Impl>(bucket, row, Bucket::kAbsent);
   bucket->beginning[upload->id] = *partition;
-  upload->writer.begin(state, [upload, refuse, done](const Result<void>& begun) {
+  upload->writer.begin(state, options.expected_size, [upload, refuse, done](const Result<void>& begun) {
     upload->bucket->beginning.erase(upload->id);
+    if (!begun && upload->writer.revision() != Bucket::kAbsent)
+      return upload->abort([upload, begun, done](const Result<void>&) { done(begun.error()); });
     begun ? done(upload) : refuse(begun.error());
   });
 }

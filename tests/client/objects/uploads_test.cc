@@ -121,5 +121,36 @@ TEST_F(Uploads, SizesAndExtentsAreLimited) {
   EXPECT_EQ(outcome(open(client_, {.max_extents = 3}).put("a", kText)), "done");
 }
 
+TEST_F(Uploads, AnAnnouncedSizeKeepsItsRoomForAMinute) {
+  must(buckets_.create({"b", {.max_bytes = 3 << 20}}));
+  const Bucket ours = client_.objects("b"), theirs = second_.objects("b");
+  const std::string bytes(2 << 20, 'x');
+  const Upload crashed = *ours.upload({.expected_size = bytes.size()}).get();
+  const Error full = theirs.put("a", bytes).get().error_or({});
+  EXPECT_NE(full.message.find("have claimed the rest"), std::string::npos) << full.message;
+  EXPECT_EQ(index().entries(kUploadRows).size(), 1U);
+  age(upload_key(crashed.id()), 1min);
+  EXPECT_EQ(outcome(theirs.put("a", bytes)), "done");
+}
+
+TEST_F(Uploads, RivalsDoNotOverfillTheBucket) {
+  must(buckets_.create({"b", {.max_bytes = 5 << 20}}));
+  const std::string bytes(2 << 20, 'x');
+  std::vector<Pending<ObjectInfo>> puts;
+  for (const Client& client : {client_, second_, client_, second_})
+    puts.push_back(client.objects("b").put(std::to_string(puts.size()), bytes));
+  std::multiset<std::string_view> outcomes;
+  for (const auto& put : puts) outcomes.insert(outcome(put));
+  EXPECT_EQ(outcomes, (std::multiset<std::string_view>{"done", "done", "no_space", "no_space"}));
+}
+
+TEST_F(Uploads, AStreamSeesTheBytesThatCameAfterItsStart) {
+  const Bucket small = client_.objects("b", {.limits = {.max_bytes = 2 << 20}});
+  const std::string bytes(2 << 20, 'x');
+  const Upload stream = *small.upload().get();
+  must(small.put("a", bytes));
+  EXPECT_EQ(outcome(stream.write(bytes)), "no_space");
+}
+
 }  // namespace
 }  // namespace sluice
