@@ -1,6 +1,7 @@
 #include "client/core/objects/reader.h"
 
 #include "client/core/key_value/view_call.h"
+#include "client/core/platform/admin.h"
 
 namespace sluice::objects {
 
@@ -25,6 +26,14 @@ std::int64_t last_offset_below(const ObjectRow& row, std::uint64_t end) {
     end -= extent.bytes;
   }
   return -1;
+}
+
+/// A deposed leader of the index shows a collected object as present. It steps down during the pause, and a node that is
+/// cut off from the majority fails the catch-up.
+void outlast_deposed_leader(const BucketPtr& bucket, const Done<void>& done) {
+  bucket->core->runtime->clock().call_after(std::chrono::seconds(1), [bucket, done] {
+    await(bucket->core, Admin(std::make_shared<Admin::Impl>(bucket->core)).catch_up(bucket->options.timeout), done);
+  });
 }
 
 }  // namespace
@@ -106,14 +115,17 @@ Result<ObjectPiece> ObjectReader::Impl::piece_of(std::string_view bytes) {
   return ObjectPiece{bytes, at_ == end_, cursor_.owner()};
 }
 
-void ObjectReader::Impl::report_missing(std::uint32_t number, const Done& done) {
-  bucket->index.catch_up(or_fail(done, [this, number, done] {
+void ObjectReader::Impl::report_missing(std::uint32_t number, const Done& done, bool is_second_look) {
+  bucket->index.catch_up(or_fail(done, [this, number, is_second_look, done] {
     const std::optional<KeyValueEntry> entry = bucket->index.get(key_);
     const std::string name = quoted_key(object.name);
     if (!entry || row_of(*entry).value_or(ObjectRow()).upload != object.row.upload)
       return done(
           bucket->error(ErrorCode::not_found,
                         fmt::format("no longer has this version of {}: it was collected during the read", name)));
+    if (!is_second_look && bucket->core->cluster.nodes().size() > 1)
+      return outlast_deposed_leader(bucket,
+                                    or_fail(done, [this, number, done] { report_missing(number, done, true); }));
     done(bucket->error(ErrorCode::corrupt, fmt::format("lacks chunk {} of {}, at byte {}; store the object again, or "
                                                        "restore a backup",
                                                        number, name, at_)));

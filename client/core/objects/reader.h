@@ -35,7 +35,7 @@ struct sluice_objects::ObjectReader::Impl : std::enable_shared_from_this<Impl> {
  private:
   void find_chunk(const Done& done);
   sluice::Result<ObjectPiece> piece_of(std::string_view bytes);
-  void report_missing(std::uint32_t number, const Done& done);
+  void report_missing(std::uint32_t number, const Done& done, bool is_second_look = false);
 
   const std::string key_;
   std::uint64_t at_;  ///< the next byte

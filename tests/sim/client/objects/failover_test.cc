@@ -1,6 +1,7 @@
 // Transfers in a cluster.
 #include <gtest/gtest.h>
 
+#include "protocol/platform/object_row.h"
 #include "tests/sim/client/objects/yard.h"
 
 namespace sluice::images::sim {
@@ -39,6 +40,23 @@ TEST(ObjectsInACluster, HaveSmallerChunksAndAsFewExtents) {
   EXPECT_TRUE(yard.await([&] { return bucket.get("file"); }) == bytes);
   const ObjectReader reader = *yard.await([&] { return bucket.read("file"); });
   EXPECT_EQ(yard.await([&] { return reader.next(); })->bytes.size(), 128U << 10);
+}
+
+// A deposed leader of the index shows the removal later than the data shows the loss of the chunks.
+TEST(ObjectFailover, AMissingChunkIsNoDamageIfTheIndexLags) {
+  Yard yard(1, 3);
+  ASSERT_TRUE(yard.await([&] { return yard.bucket.put("file", "bytes"); }));
+  ObjectRow row = *decode_object_row(yard.bucket.rows({object_key("file")}).at(0).value);
+  row.upload.assign(32, 'f');
+  ASSERT_TRUE(yard.await([&] { return yard.bucket.write_rows({{object_key("file"), encode_object_row(row)}}); }));
+  const auto damaged = yard.bucket.get("file");
+  yard.run_until([&] { return damaged.ready() ? "" : "the first read has no outcome"; });
+  EXPECT_EQ(damaged.get().error_or({}).code, ErrorCode::corrupt);
+  const auto read = yard.bucket.get("file");
+  yard.scheduler.run_for(600ms);
+  ASSERT_TRUE(yard.await([&] { return yard.bucket.remove("file"); }));
+  yard.run_until([&] { return read.ready() ? "" : "the read has no outcome"; });
+  EXPECT_EQ(read.get().error_or({}).code, ErrorCode::not_found);
 }
 
 }  // namespace
