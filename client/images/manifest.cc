@@ -169,6 +169,7 @@ class ManifestReader {
       return {};
     }
     if (const auto sound = check_digest(*text); !sound) refuse(fmt::format("in {}, {}", place, sound.error().message));
+    manifest_.sizes.emplace(*text, member(descriptor, "size").get<std::uint64_t>());
     return *text;
   }
 

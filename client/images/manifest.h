@@ -3,6 +3,8 @@
 
 #include <sluice/error.h>
 
+#include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,7 +21,8 @@ struct Manifest {
   std::string subject = {};        ///< a digest, or empty
   /// Sorted digests. Each comes once in its list. Foreign blobs are layers with `urls`, which a registry may lack.
   std::vector<std::string> blobs = {}, foreign_blobs = {}, children = {};
-  std::string annotations = {};  ///< a JSON object, or empty
+  std::string annotations = {};                          ///< a JSON object, or empty
+  std::multimap<std::string, std::uint64_t> sizes = {};  ///< of all descriptors, by digest
 };
 
 /// `content_type` is that of the request, and may be empty. Faults: manifest_invalid, manifest_too_large.

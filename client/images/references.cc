@@ -47,6 +47,8 @@ class ManifestPlan {
       if (!std::binary_search(manifest.blobs.begin(), manifest.blobs.end(), digest)) refer_to_blob(digest);
     for (const std::string& digest : manifest.children)
       if (!refer_to_child(digest)) return missing("manifest", digest);
+    // Release 0.3 has stored such manifests, and they may still get tags.
+    if (wrong_size_ && !read_manifest(index_, push_.repository, checked_.digest)) return *wrong_size_;
     addition_.writes.push_back({manifest_key(push_.repository, checked_.digest), encode(row_)});
     addition_.writes.push_back({repository_key(push_.repository), ""});
     return std::move(addition_);
@@ -90,6 +92,7 @@ class ManifestPlan {
     if (!link || !blob) return false;
     addition_.writes.push_back({link->key, "", link->revision});
     row_.blobs.push_back(digest);
+    compare_size(digest, blob->size_bytes);
     add_bytes(blob->size_bytes);
     return true;
   }
@@ -100,8 +103,19 @@ class ManifestPlan {
     if (!anchor) return false;
     addition_.writes.push_back({anchor->key, "", anchor->revision});
     row_.children.push_back(digest);
+    compare_size(digest, child->row.size_bytes);
     add_bytes(child->row.image_bytes);
     return true;
+  }
+
+  /// Clients refuse to pull such an image, and its tag could never be corrected.
+  void compare_size(const std::string& digest, std::uint64_t actual) {
+    for (auto [at, end] = checked_.manifest.sizes.equal_range(digest); at != end && !wrong_size_; ++at)
+      if (at->second != actual)
+        wrong_size_ =
+            fault(Fault::manifest_invalid,
+                  fmt::format("the manifest gives {} the size {}, but it has {} bytes. Correct that descriptor", digest,
+                              at->second, actual));
   }
 
   /// Nested indexes can double the sum at each level.
@@ -119,6 +133,7 @@ class ManifestPlan {
   const CheckedPush& checked_;
   Addition addition_;
   ManifestRow& row_ = addition_.target.row;
+  std::optional<Error> wrong_size_;
 };
 
 Result<std::vector<std::string>> tags_of(const ManifestPush& push) {

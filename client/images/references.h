@@ -58,7 +58,7 @@ struct CheckedPush {
 };
 /// Checks everything that needs no rows. Faults: *_invalid, manifest_too_large.
 Result<CheckedPush> check_push(const ManifestPush& push);
-/// Faults: manifest_blob_unknown, tag_immutable.
+/// Faults: manifest_blob_unknown, manifest_invalid (a size is wrong), tag_immutable.
 Result<Addition> plan_manifest(const Index& index, const ManifestPush& push, const CheckedPush& checked);
 
 }  // namespace sluice::images

@@ -113,5 +113,13 @@ TEST_F(References, AThousandOfThemFitIntoOneWrite) {
   }
 }
 
+TEST_F(References, EachDescriptorNeedsTheRightSize) {
+  const std::string image = push_image({"a", "b"});
+  for (std::string manifest : {image, image_of({"a"}), image_of({"a", "b", "b"}), index_of({image})}) {
+    manifest.insert(manifest.rfind(':') + 1, "1");
+    EXPECT_EQ(fault_of(plan_push(manifest).error_or({})), Fault::manifest_invalid) << manifest;
+  }
+}
+
 }  // namespace
 }  // namespace sluice::images

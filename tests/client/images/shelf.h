@@ -39,15 +39,17 @@ class Shelf : public Index {
     }
     return true;
   }
-  bool add(Addition addition) {
-    const std::string empty_object = encode_object_row({.upload = std::string(32, '0'), .chunk_bytes = 1});
+  bool add(Addition addition, std::size_t size = 0) {
+    ObjectRow object{.upload = std::string(32, '0'), .chunk_bytes = 1U << 20, .reserved = 1};
+    if (size > 0) object.extents.push_back({.bytes = static_cast<std::uint32_t>(size)});
     if (addition.stores_object)
-      addition.writes.push_back({object_key(addition.target.digest), empty_object, addition.stores_object});
+      addition.writes.push_back(
+          {object_key(addition.target.digest), encode_object_row(object), addition.stores_object});
     return write(addition.writes);
   }
 
   void link(const Texts& blobs) {
-    for (const std::string& bytes : blobs) EXPECT_TRUE(add(plan_link(*this, name, digest_of(bytes))));
+    for (const std::string& bytes : blobs) EXPECT_TRUE(add(plan_link(*this, name, digest_of(bytes)), bytes.size()));
   }
   Result<Addition> plan_push(const std::string& bytes, const std::string& tag = "") const {
     const ManifestPush push{name, tag.empty() ? digest_of(bytes) : tag, {}, "", bytes, {"latest"}, {"ci", now_ms}};
