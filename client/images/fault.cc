@@ -11,6 +11,7 @@ ErrorCode code_of(Fault kind) {
     case Fault::blob_unknown:
     case Fault::manifest_unknown: return ErrorCode::not_found;
     case Fault::tag_immutable: return ErrorCode::name_taken;
+    case Fault::image_running:
     case Fault::manifest_in_use: return ErrorCode::in_use;
     default: return ErrorCode::invalid_argument;
   }

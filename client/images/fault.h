@@ -19,6 +19,7 @@ enum class Fault : std::int32_t {
   manifest_unknown,    ///< not_found
   tag_immutable,       ///< name_taken
   manifest_in_use,     ///< in_use
+  image_running,       ///< in_use
 };
 
 Error fault(Fault kind, std::string message);

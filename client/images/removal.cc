@@ -45,8 +45,8 @@ void remove_manifest(const Repository& repository, const std::string& digest, Re
   write.push_back({.key = manifest_key(repository.name, digest)});
 }
 
-std::string running_reason(const Repository& repository, std::string_view tag) {
-  return fmt::format("an instance of the service {} runs version {}", service_of(repository.name), tag);
+std::string running_reason(std::string_view repository, std::string_view tag) {
+  return fmt::format("an instance of the service {} runs version {}", service_of(repository), tag);
 }
 
 /// A tag such as `sha256-HEX.sig` belongs to its subject, and keeps nothing by itself.
@@ -73,7 +73,7 @@ class Cascade {
     for (const auto& [digest, manifest] : repository_.manifests) {
       if (!places_.contains(digest) || (!is_chosen(digest) && has_own_tag(repository_, digest))) keep(digest, "");
       for (const std::string& tag : manifest.tags)
-        if (running.contains(tag)) keep(digest, running_reason(repository_, tag));
+        if (running.contains(tag)) keep(digest, running_reason(repository_.name, tag), true);
     }
     keep_what_is_needed();
     remove_the_rest();
@@ -88,10 +88,10 @@ class Cascade {
       reached_.push_back(digest);
   }
 
-  void keep(const std::string& digest, const std::string& reason) {
+  void keep(const std::string& digest, const std::string& reason, bool is_running = false) {
     if (!repository_.manifests.contains(digest) || !kept_.insert(digest).second) return;
     unfollowed_.push_back(digest);
-    if (is_chosen(digest)) plan_.spared.push_back({digest, reason});
+    if (is_chosen(digest)) plan_.spared.push_back({digest, reason, is_running});
   }
 
   void keep_what_is_needed() {
@@ -150,6 +150,12 @@ Result<std::string> removable_digest(const Repository& repository, std::string_v
 }
 
 }  // namespace
+
+Result<void> check_not_running(const Removal& plan, const RunningTags& running) {
+  for (const std::string& tag : plan.tags)
+    if (running.contains(tag)) return fault(Fault::image_running, running_reason(plan.repository, tag));
+  return {};
+}
 
 Result<Removal> plan_delete(const Repository& repository, std::string_view reference) {
   const auto digest = removable_digest(repository, reference);

@@ -17,6 +17,7 @@ struct Removal {
   struct Spared {
     std::string digest = {};
     std::string reason = {};  ///< such as "the index sha256:... lists it"
+    bool is_running = false;
   };
 
   std::string repository = {};
@@ -32,6 +33,10 @@ struct PruneRules {
   std::int64_t now_ms = 0;
   bool only_untagged = false;  ///< images with tags stay, and do not count
 };
+
+/// Each plan passes this guard before its writes. Tags are enough: a manifest goes only with its tags, a child only after its
+/// indexes, and a blob only after its manifests. Fault: image_running.
+Result<void> check_not_running(const Removal& plan, const RunningTags& running);
 
 /// The registry's DELETE removes a tag alone, or a manifest with its tags. Faults: manifest_unknown, manifest_in_use.
 Result<Removal> plan_delete(const Repository& repository, std::string_view reference);

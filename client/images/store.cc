@@ -47,21 +47,28 @@ void write_removal(const Bucket& bucket, const std::shared_ptr<Removal>& plan, s
   });
 }
 
-void try_to_delete(const Store& store, const std::string& name, const std::string& reference, Attempts attempts,
-                   const Done<void>& done) {
+void try_to_delete(const Store& store, const std::string& name, const std::string& reference,
+                   const RunningTags& running, Attempts attempts, const Done<void>& done) {
   store.repository(name, [=](Result<Repository> repository) {
     auto plan = repository ? plan_delete(*repository, reference) : repository.error();
     const bool was_deleted = !plan && plan.error().code == ErrorCode::not_found && attempts.outages > 0;
     if (!plan) return was_deleted ? done({}) : done(plan.error());
-    store.remove(std::move(*plan), [=](Result<void> removed) {
+    store.remove(std::move(*plan), running, [=](Result<void> removed) {
       Attempts counted = attempts;
       if (removed || !may_try_again(removed.error(), counted)) return done(removed);
-      try_to_delete(store, name, reference, counted, done);
+      try_to_delete(store, name, reference, running, counted, done);
     });
   });
 }
 
 }  // namespace
+
+void find_running(const Admin& admin, std::string_view repository, Done<Names> done) {
+  admin.instance_versions(std::string(service_of(repository))).then([done = std::move(done)](Result<Names> versions) {
+    const bool is_no_service = !versions && versions.error().code == ErrorCode::invalid_argument;
+    is_no_service ? done(Names()) : done(std::move(versions));
+  });
+}
 
 void Store::find_blob(std::string repository, std::string digest, Done<LinkedBlob> done) const {
   answer_from_rows(bucket_, done, [=](const Index& index) { return read_blob(index, repository, digest); });
@@ -87,11 +94,13 @@ void Store::repository(std::string name, Done<Repository> done) const {
   answer_from_rows(bucket_, done, [=](const Index& index) { return read_repository(index, name); });
 }
 
-void Store::delete_manifest(std::string repository, std::string reference, Done<void> done) const {
-  try_to_delete(*this, repository, reference, {}, done);
+void Store::delete_manifest(std::string repository, std::string reference, const RunningTags& running,
+                            Done<void> done) const {
+  try_to_delete(*this, repository, reference, running, {}, done);
 }
 
-void Store::remove(Removal plan, Done<void> done) const {
+void Store::remove(Removal plan, const RunningTags& running, Done<void> done) const {
+  if (const auto idle = check_not_running(plan, running); !idle) return done(idle);
   write_removal(bucket_, std::make_shared<Removal>(std::move(plan)), 0, done);
 }
 

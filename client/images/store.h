@@ -26,6 +26,9 @@ struct ReferrersPage {
   std::string next_after = {};  ///< empty: this is the last page
 };
 
+/// Returns the version of each registered instance of the repository's service.
+void find_running(const Admin& admin, std::string_view repository, Done<std::vector<std::string>> done);
+
 class Store {
  public:
   explicit Store(Bucket bucket) : bucket_(std::move(bucket)) {}
@@ -42,8 +45,9 @@ class Store {
   void put_manifest(ManifestPush push, Done<StoredManifest> done) const;
   /// Fault: manifest_unknown.
   void find_manifest(std::string repository, std::string reference, Done<StoredManifest> done) const;
-  /// Carries out plan_delete(). Faults: name_unknown, manifest_unknown, manifest_in_use.
-  void delete_manifest(std::string repository, std::string reference, Done<void> done) const;
+  /// Carries out plan_delete(). Faults: name_unknown, manifest_unknown, manifest_in_use, image_running.
+  void delete_manifest(std::string repository, std::string reference, const RunningTags& running,
+                       Done<void> done) const;
 
   /// An unknown repository or subject has an empty page.
   void referrers(ReferrersQuery query, Done<ReferrersPage> done) const;
@@ -54,7 +58,8 @@ class Store {
   /// Fault: name_unknown.
   void repository(std::string name, Done<Repository> done) const;
   /// Carries out a plan. Error: conflict (an image has changed since the plan; earlier writes of it are done).
-  void remove(Removal plan, Done<void> done) const;
+  /// Fault: image_running.
+  void remove(Removal plan, const RunningTags& running, Done<void> done) const;
 
  private:
   Bucket bucket_;

@@ -44,9 +44,9 @@ Result<void> carry_out_removal(const Client& client, const images::Store& store,
                                const Removal& plan) {
   const auto running = tags_to_spare(client, given, plan.repository);
   if (!running) return running.error();
-  for (const std::string& tag : plan.tags)
-    if (running->contains(tag)) return Error{ErrorCode::conflict, fmt::format("version {} runs by now", tag)};
-  return outcome_of<void>([&](auto done) { store.remove(plan, std::move(done)); });
+  auto gone = outcome_of<void>([&](auto done) { store.remove(plan, *running, std::move(done)); });
+  if (gone || images::fault_of(gone.error()) != images::Fault::image_running) return gone;
+  return Error{ErrorCode::conflict, gone.error().message + " by now"};
 }
 
 /// Such a version may be another spelling of a tag, as 1.5.0 is of v1.5.0.
@@ -61,7 +61,7 @@ void warn_of_untagged_versions(const Session& session, const Repository& reposit
 int complain_of_removal(const Session& session, const Error& error) {
   if (error.code != ErrorCode::in_use) return complain_of_images(session, "cannot remove images", error);
   return session.complain("the image stays, because " + visible(error.message),
-                          error.message.starts_with("the index ")
+                          images::fault_of(error) == images::Fault::manifest_in_use
                               ? "remove that index, which takes its parts along"
                               : "stop those instances first, or say --even-running");
 }
@@ -138,7 +138,9 @@ int remove_image(Session& session, const RemovalFlags& given) {
     const auto reference = whole_reference(repository, name->reference);
     auto plan = reference ? images::plan_remove(repository, *reference, running) : reference.error();
     if (plan && plan->writes.empty() && !plan->spared.empty())
-      return Error{ErrorCode::in_use, plan->spared.front().reason};
+      return images::fault(
+          plan->spared.front().is_running ? images::Fault::image_running : images::Fault::manifest_in_use,
+          plan->spared.front().reason);
     return plan;
   };
   return run_removal(session, given, {name->repository, plan_one});

@@ -1,7 +1,6 @@
 #include "client/cli/images/images.h"
 
 #include <fmt/core.h>
-#include <sluice/discovery.h>
 
 #include "client/cli/base/errors.h"
 
@@ -33,10 +32,10 @@ Result<images::Repository> load_repository(const images::Store& store, const std
 
 Result<RunningVersions> running_versions(const Client& client, std::string_view repository) {
   RunningVersions running;
-  const auto catalog = client.admin().catalog(std::string(images::service_of(repository))).get();
-  if (!catalog && catalog.error().code == ErrorCode::invalid_argument) return running;  // no service can have the name
-  if (!catalog) return catalog.error();
-  for (const Instance& instance : catalog->instances) ++running[instance.version];
+  const auto versions = outcome_of<std::vector<std::string>>(
+      [&](auto done) { images::find_running(client.admin(), repository, std::move(done)); });
+  if (!versions) return versions.error();
+  for (const std::string& version : *versions) ++running[version];
   return running;
 }
 

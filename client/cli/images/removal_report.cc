@@ -24,7 +24,7 @@ std::string removal_table(const Session& session, const images::Repository& repo
                                   : "remove");
   }
   const bool only_untags = plan.manifests.empty() && !plan.tags.empty();
-  for (const auto& [digest, reason] : plan.spared)
+  for (const auto& [digest, reason, is_running] : plan.spared)
     add(digest, only_untags ? plan.tags : repository.manifests.at(digest).tags,
         (only_untags ? "remove only the tag: " : "keep: ") + reason);
   if (rows.empty()) return "";
@@ -34,7 +34,8 @@ std::string removal_table(const Session& session, const images::Repository& repo
 
 nlohmann::ordered_json removal_json(const images::Removal& plan, bool is_carried_out) {
   auto spared = nlohmann::ordered_json::array();
-  for (const auto& [digest, reason] : plan.spared) spared.push_back({{"digest", digest}, {"reason", reason}});
+  for (const auto& [digest, reason, is_running] : plan.spared)
+    spared.push_back({{"digest", digest}, {"reason", reason}});
   return {{"repository", plan.repository},
           {"removed", is_carried_out && !plan.writes.empty()},
           {"tags", plan.tags},

@@ -23,6 +23,7 @@ std::optional<FailureKind> kind_of(images::Fault fault) {
     case blob_unknown: return kBlobUnknown;
     case manifest_unknown: return kManifestUnknown;
     case tag_immutable: return FailureKind{403, "DENIED", "tag_immutable"};
+    case image_running: return FailureKind{403, "DENIED", "image_running"};
     case manifest_in_use: return FailureKind{403, "DENIED", "manifest_in_use"};
   }
   return std::nullopt;
@@ -43,7 +44,10 @@ Failure failure_of(const Refusal& refusal, std::string cause) {
 }
 
 Failure failure_of(const Error& error) {
-  if (const auto kind = kind_of(images::fault_of(error))) return {*kind, error.message};
+  const images::Fault fault = images::fault_of(error);
+  const char* const advice =
+      fault == images::Fault::image_running ? ". Stop it first, or use `sluice image remove --even-running`" : "";
+  if (const auto kind = kind_of(fault)) return {*kind, error.message + advice};
   if (is_outage(error) || error.code == ErrorCode::conflict)
     return failure_of({503, refusals::kUnavailable.reason,
                        "The registry's broker is away or busy. Try again. `sluice status` has the cause."},

@@ -3,6 +3,7 @@
 
 #include "client/gateway/registry/call.h"
 #include "client/images/manifest.h"
+#include "protocol/base/log.h"
 #include "protocol/transport/web/url.h"
 
 namespace sluice::gateway::registry {
@@ -13,8 +14,7 @@ class ManifestChange final : public Call {
   using Call::Call;
 
   void begin(const broker::Access&) override {
-    if (request_.method == "DELETE")
-      return depot_.store.delete_manifest(endpoint_.repository, endpoint_.reference, step([this] { reply(202); }));
+    if (request_.method == "DELETE") return find_running();
     if (request_.length.value_or(0) > images::kMostManifestBytes) return refuse_size();
     await_turn(depot_.transfers, [this] {
       body_.reserve(request_.length.value_or(images::kMostManifestBytes));
@@ -23,6 +23,26 @@ class ManifestChange final : public Call {
   }
 
  private:
+  using Versions = std::vector<std::string>;
+
+  void find_running() {
+    const auto found = [this](const Result<Versions>& versions) {
+      if (!versions && versions.error().code != ErrorCode::unauthorized) return on_error(versions.error());
+      // Only a node of release 0.3 refuses a gateway, and deletions must go on during an upgrade.
+      if (!versions)
+        log_warn("the registry can't spare the running images of {} until the nodes are upgraded",
+                 endpoint_.repository);
+      remove(versions.value_or(Versions()));
+    };
+    images::find_running(depot_.context.clients.control.admin(), endpoint_.repository, outcome<Versions>(found));
+  }
+
+  void remove(const Versions& versions) {
+    if (admit() == nullptr) return;
+    depot_.store.delete_manifest(endpoint_.repository, endpoint_.reference,
+                                 images::RunningTags(versions.begin(), versions.end()), step([this] { reply(202); }));
+  }
+
   void refuse_size() { refuse({kTooLarge, "A manifest has at most 4 MiB. Put large content into a blob."}); }
 
   void read() {

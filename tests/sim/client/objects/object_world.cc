@@ -84,7 +84,7 @@ void ObjectWorld::remove_all_images() {
     const std::string name(split_key(row.key).repository);
     const auto repository = yard_.await_done<Repository>([&](auto done) { store.repository(name, done); });
     if (repository)
-      (void)yard_.await_done<void>([&](auto done) { store.remove(*plan_prune(*repository, {}, {}), done); });
+      (void)yard_.await_done<void>([&](auto done) { store.remove(*plan_prune(*repository, {}, {}), {}, done); });
   }
   if (!yard_.bucket.rows({std::string(kManifestRows)}).empty())
     yard_.promises.broken("a prune of everything leaves a manifest");

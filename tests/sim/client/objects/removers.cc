@@ -43,8 +43,9 @@ class Remover final : public Actor {
     for (const std::string& tag : plan->tags) yard_.doomed.insert(tag_key(plan->repository, tag));
     for (const std::string& digest : plan->manifests) yard_.doomed.insert(manifest_key(plan->repository, digest));
     const auto confirmed = in_life<void>([=, this](const auto&) {
-      store().remove(*plan, on_success<void>({{ErrorCode::conflict, "removals that met a change"}},
-                                             [this](const auto&) { end_job("removals"); }));
+      store().remove(*plan, {},
+                     on_success<void>({{ErrorCode::conflict, "removals that met a change"}},
+                                      [this](const auto&) { end_job("removals"); }));
     });
     runtime_->clock().call_after(yard_.millis(0, 80), [confirmed] { confirmed({}); });
   }

@@ -38,7 +38,7 @@ class ImageStore : public ::testing::Test {
         outcome_of<StoredManifest>([&](auto done) { store.put_manifest(push_of(repository, tag, bytes), done); }));
   }
   Result<void> remove(const std::string& repository, const std::string& reference) {
-    return outcome_of<void>([&](auto done) { store.delete_manifest(repository, reference, done); });
+    return outcome_of<void>([&](auto done) { store.delete_manifest(repository, reference, {}, done); });
   }
   Texts repositories() {
     return *outcome_of<Texts>([&](auto done) { store.repositories(done); });
