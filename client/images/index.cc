@@ -4,6 +4,23 @@
 
 namespace sluice::images {
 
+namespace {
+
+void read_rest(const ObjectReader& reader, const Done<void>& done) {
+  reader.next().then([reader, done](Result<ObjectPiece> piece) {
+    if (!piece) return done(piece.error());
+    piece->last ? done({}) : read_rest(reader, done);
+  });
+}
+
+}  // namespace
+
+void read_through(const Bucket& bucket, const std::string& digest, const Done<void>& done) {
+  bucket.read(digest, {.catch_up = false, .check_digest = false}).then([done](Result<ObjectReader> reader) {
+    reader ? read_rest(*reader, done) : done(reader.error());
+  });
+}
+
 void catch_up(const Bucket& bucket, Done<ViewedIndex> done) {
   const auto failed = [done](const Error& why) {
     why.code == ErrorCode::unknown_topic ? done(ViewedIndex(KeyValue())) : done(why);

@@ -33,6 +33,9 @@ class ViewedIndex final : public Index {
 /// Catches up with the bucket's index. A missing bucket has no rows.
 void catch_up(const sluice_objects::Bucket& bucket, Done<ViewedIndex> done);
 
+/// Reads an object, and drops its bytes. The batches have checksums, so it needs no hash to find damage.
+void read_through(const sluice_objects::Bucket& bucket, const std::string& digest, const Done<void>& done);
+
 /// The failures of one call.
 struct Attempts {
   int conflicts = 0, outages = 0;

@@ -52,19 +52,10 @@ class Push : public std::enable_shared_from_this<Push> {
     });
   }
 
-  /// The new bytes replace a stored copy that can't be read. The batches have checksums, so this needs no hash.
+  /// The new bytes replace a stored copy that can't be read.
   void read_copy(const std::string& row) {
-    unreadable_copy_ = row;
-    bucket_.read(target_.digest, {.catch_up = false, .check_digest = false})
-        .then([self = shared_from_this()](Result<ObjectReader> reader) {
-          reader ? self->read_on(*reader) : self->attempt();
-        });
-  }
-
-  void read_on(const ObjectReader& reader) {
-    reader.next().then([self = shared_from_this(), reader](Result<ObjectPiece> piece) {
-      if (piece && !piece->last) return self->read_on(reader);
-      if (piece) self->unreadable_copy_.clear();
+    read_through(bucket_, target_.digest, [self = shared_from_this(), row](const Result<void>& read) {
+      if (!read) self->unreadable_copy_ = row;
       self->attempt();
     });
   }

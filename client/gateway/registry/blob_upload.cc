@@ -54,7 +54,14 @@ class BlobUpload final : public Call {
   void mount_or_create(const broker::Access& rights) {
     const std::string digest = parameter("mount").value_or(""), from = parameter("from").value_or("");
     if (!images::check_digest(digest) || !images::check_repository(from) || !may_pull(rights, from)) return create();
-    if (depot_.damaged.contains(digest)) return create();
+    const auto found = [this, digest, from](const Result<images::LinkedBlob>& blob) {
+      if (!blob) return is_absence(blob.error()) ? create() : on_error(blob.error());
+      check_blob(digest, *blob, [this, digest, from](bool is_usable) { is_usable ? mount(digest, from) : create(); });
+    };
+    depot_.store.find_blob(from, digest, outcome<images::LinkedBlob>(found));
+  }
+
+  void mount(const std::string& digest, const std::string& from) {
     depot_.store.mount(endpoint_.repository, digest, from, outcome<void>([this, digest](const Result<void>& mounted) {
                          if (mounted) return confirm(digest);
                          is_absence(mounted.error()) ? create() : on_error(mounted.error());
@@ -66,7 +73,8 @@ class BlobUpload final : public Call {
         algorithm && algorithm != "sha256" && algorithm != "sha512")
       return refuse({kDigestInvalid, "The digest-algorithm must be sha256 or sha512."});
     if (!digest_.empty() && !transfer_.turn()) return await_turn(depot_.transfers, [this] { create(); });
-    depot_.bucket.upload({.note = endpoint_.repository, .expected_size = request_.length.value_or(0)})
+    depot_.bucket
+        .upload({.note = endpoint_.repository, .expected_size = digest_.empty() ? 0 : request_.length.value_or(0)})
         .then(step<Upload>([this](Upload upload) {
           upload_ = std::move(upload);
           is_unannounced_ = !digest_.empty();
@@ -151,7 +159,7 @@ class BlobUpload final : public Call {
                                             upload_.size(), actual, digest_)));
     depot_.store.link(endpoint_.repository, digest_, upload_, step([this] {
                         is_unannounced_ = false;
-                        depot_.damaged.erase(digest_);
+                        depot_.checks.note(digest_, true);
                         confirm(digest_);
                       }));
   }

@@ -101,6 +101,13 @@ void Call::await_turn(Transfers& among, std::function<void()> next) {
   });
 }
 
+void Call::check_blob(const std::string& digest, const images::LinkedBlob& blob, std::function<void(bool)> next) {
+  if (blob.marked) return next(false);
+  depot_.checks.check(digest, life_.guard([this, next = std::move(next)](bool is_sound) {
+    if (admit() != nullptr) next(is_sound);
+  }));
+}
+
 void Call::pull(std::function<void(const web::Piece&)> take) {
   transfer_.awaits_client(true);
   visit_.exchange.pull(life_.guard([this, take = std::move(take)](const base::Result<web::Piece>& piece) {

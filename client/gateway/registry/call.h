@@ -5,9 +5,9 @@
 #pragma once
 
 #include <functional>
-#include <set>
 
 #include "client/gateway/base/side_thread.h"
+#include "client/gateway/registry/blob_checks.h"
 #include "client/gateway/registry/endpoint.h"
 #include "client/gateway/registry/transfers.h"
 #include "client/gateway/registry/upkeep.h"
@@ -32,8 +32,7 @@ struct Depot {
   /// Lists and small downloads do not wait behind layers.
   Transfers lookups{context.seams.mailbox, context.options.bounds.transfers};
   std::uint64_t bytes_in = 0, bytes_out = 0;
-  /// Blobs whose last download met damage. HEAD and mount take them as absent, so the next push brings a new copy.
-  std::set<std::string> damaged;
+  BlobChecks checks{context, bucket, upkeep};
   SideThread thread;
 };
 
@@ -68,6 +67,8 @@ class Call : public web::Task {
 
   /// The wait may be long, so it checks the caller again.
   void await_turn(Transfers& among, std::function<void()> next);
+  /// Tells whether a pusher may rely on the blob. It checks the caller again, too.
+  void check_blob(const std::string& digest, const images::LinkedBlob& blob, std::function<void(bool)> next);
   /// Reads the next piece of the request's body.
   void pull(std::function<void(const web::Piece&)> take);
   /// The first value of a parameter of the query.

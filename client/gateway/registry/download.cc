@@ -22,15 +22,14 @@ class Download final : public Call {
   bool is_head() const { return request_.method == "HEAD"; }
 
   void find_blob() {
-    depot_.store.find_blob(endpoint_.repository, endpoint_.reference,
-                           step<images::LinkedBlob>([this](images::LinkedBlob blob) {
-                             // A pusher that found a marked link would rely on a blob that may go soon.
-                             if (blob.marked && is_head())
-                               return refuse({kBlobUnknown, "No manifest refers to this blob."});
-                             if (is_head() && depot_.damaged.contains(endpoint_.reference))
-                               return refuse({kBlobUnknown, "This blob is damaged."});
-                             offer(endpoint_.reference, "application/octet-stream", blob.size_bytes);
-                           }));
+    const auto found = [this](images::LinkedBlob blob) {
+      const auto answer = [this, blob](bool is_usable) {
+        if (!is_usable) return refuse({kBlobUnknown, "This blob is damaged, or no manifest refers to it."});
+        offer(endpoint_.reference, "application/octet-stream", blob.size_bytes);
+      };
+      is_head() ? check_blob(endpoint_.reference, blob, answer) : answer(true);
+    };
+    depot_.store.find_blob(endpoint_.repository, endpoint_.reference, step<images::LinkedBlob>(found));
   }
 
   void find_manifest() {
@@ -93,7 +92,7 @@ class Download final : public Call {
     transfer_.count(piece.bytes.size());
     depot_.bytes_out += piece.bytes.size();
     if (piece.last) {
-      if (status_ == 200) depot_.damaged.erase(endpoint_.reference);
+      if (status_ == 200 && is_blob() && !is_head()) depot_.checks.note(endpoint_.reference, true);
       reader_ = {};
       return end_answer(range_.length);
     }
@@ -103,9 +102,7 @@ class Download final : public Call {
   }
 
   void on_error(const Error& error) override {
-    constexpr std::size_t kMostDamaged = 10'000;
-    if (is_blob() && is_damage(error) && depot_.damaged.size() < kMostDamaged && transfer_.turn())
-      depot_.damaged.insert(endpoint_.reference);
+    if (is_blob() && is_damage(error) && transfer_.turn()) depot_.checks.note(endpoint_.reference, false);
     Call::on_error(error);
   }
 
