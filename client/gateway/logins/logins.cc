@@ -11,7 +11,8 @@ namespace {
 
 auto wrong_credential(std::string why) { return tl::unexpected(broker::CredentialRefusal{.why = std::move(why)}); }
 
-/// Returns the user and the password. Some clients send a key in the place of the user.
+}  // namespace
+
 std::pair<std::string, std::string> parts_of_basic(std::string_view text) {
   std::string padded(text);
   padded.append((4 - text.size() % 4) % 4, '=');
@@ -19,8 +20,6 @@ std::pair<std::string, std::string> parts_of_basic(std::string_view text) {
   if (user.size() + 1 >= pair.size()) return {"", user};
   return {user, pair.substr(user.size() + 1)};
 }
-
-}  // namespace
 
 std::string joined_certificates(std::span<const std::string> chain) {
   ByteWriter joined;

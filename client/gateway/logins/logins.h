@@ -52,6 +52,8 @@ class Logins {
   std::size_t passed_bytes_ = 0;
 };
 
+/// Returns the user and the password. Some clients send a key in the place of the user.
+std::pair<std::string, std::string> parts_of_basic(std::string_view text);
 /// The text of a Credential for these certificates.
 std::string joined_certificates(std::span<const std::string> chain);
 

@@ -33,7 +33,20 @@ std::string denial_text(const BrokerLogin& sender, Right right, std::string_view
 }  // namespace
 
 Depot::Depot(Desk& desk, Admission& admission, const FollowedKeys& auth, UniqueFunction<void()> started)
-    : context(desk.context), logins(desk, admission, auth), upkeep(context, bucket, std::move(started)) {}
+    : context(desk.context),
+      logins(desk, admission, auth),
+      public_pulls(desk.logins.view()),
+      upkeep(context, bucket, std::move(started)) {}
+
+void Depot::report_denial(const Caller& caller, Right right, std::string_view repository) {
+  constexpr std::size_t kMostOpenReports = 16;
+  if (open_reports == kMostOpenReports) return;
+  ++open_reports;
+  context.clients.images.admin()
+      .report_registry_denial(caller.principal.substr(broker::kUserPrefix.size()),
+                              broker::operation_name(right.operation), repository)
+      .then(context.on_loop(life, [this](const Result<void>&) { --open_reports; }));
+}
 
 void refuse_visit(Visit& visit, const Failure& failure) {
   // Each push asks for blobs that are missing, and the figures should not show that as errors.
@@ -47,8 +60,9 @@ bool is_absence(const Error& error) {
          error.code == ErrorCode::unknown_topic_id;
 }
 
-bool may_pull(const broker::Access& rights, std::string_view repository) {
-  return rights.allows(broker::kToPull, broker::repository_rule_name(repository));
+bool Call::may_pull(const broker::Access& rights, std::string_view repository) const {
+  const std::string name = broker::repository_rule_name(repository);
+  return rights.allows(broker::kToPull, name) || depot_.public_pulls.rights().allows(broker::kToPull, name);
 }
 
 Call::Call(Visit& visit, Depot& depot, Endpoint endpoint)
@@ -62,20 +76,38 @@ Call::Call(Visit& visit, Depot& depot, Endpoint endpoint)
 
 const broker::Access* Call::admit() {
   const auto sender = depot_.logins.identify(visit_.exchange, kLogInFirst);
-  if (!sender) {
-    // After a 401 the client would send its secret in plaintext.
-    const auto& [refusal, cause] = sender.error();
-    refuse(visit_.remote.confidential || is_passing(refusal) ? failure_of(refusal, cause) : failure_of(kNeedsTls));
-    return nullptr;
-  }
+  if (!sender) return admit_stranger(sender.error());
   visit_.caller = sender->caller;
   const Right right = right_for(endpoint_.kind, request_.method);
   const std::string rule_name = broker::repository_rule_name(endpoint_.repository);
   if (endpoint_.repository.empty() || sender->access->allows(right, rule_name)) return sender->access;
+  if (right.operation == Operation::read && may_pull(*sender->access, endpoint_.repository)) return sender->access;
+  if (sender->caller) depot_.report_denial(*sender->caller, right, endpoint_.repository);
   Failure denial{kForbidden, denial_text(*sender, right, rule_name)};
   // A push begins with this request, whose answer can't carry the message. After a 404, the pusher's POST gets it.
   if (endpoint_.kind == Endpoint::Kind::blob && request_.method == "HEAD") denial.kind.status = 404;
   refuse(denial);
+  return nullptr;
+}
+
+const broker::Access* Call::admit_stranger(const Stranger& stranger) {
+  // After a 401 the client would send its secret in plaintext.
+  Failure failure = visit_.remote.confidential || is_passing(stranger.refusal)
+                        ? failure_of(stranger.refusal, stranger.cause)
+                        : failure_of(kNeedsTls);
+  if (failure.kind.status == 401 && depot_.public_pulls.exist()) {
+    const broker::Access& rights = depot_.public_pulls.rights();
+    const bool wants_token = endpoint_.kind == Endpoint::Kind::token;
+    // The root and the catalog challenge each client once, or one with a login would never send it.
+    const bool is_public = endpoint_.repository.empty()
+                               ? wants_token || request_.fields.get("authorization").has_value()
+                               : rights.allows(right_for(endpoint_.kind, request_.method),
+                                               broker::repository_rule_name(endpoint_.repository));
+    if (is_public && is_anonymous(request_.fields)) return &rights;
+    if (const auto challenge = token_challenge(request_.fields, visit_.remote.https); challenge && !wants_token)
+      failure.fields.add("WWW-Authenticate", *challenge);
+  }
+  refuse(failure);
   return nullptr;
 }
 

@@ -9,6 +9,7 @@
 #include "client/gateway/base/side_thread.h"
 #include "client/gateway/registry/blob_checks.h"
 #include "client/gateway/registry/endpoint.h"
+#include "client/gateway/registry/public_pulls.h"
 #include "client/gateway/registry/transfers.h"
 #include "client/gateway/registry/upkeep.h"
 #include "client/gateway/routing/broker_logins.h"
@@ -22,9 +23,12 @@ inline constexpr std::size_t kSmallBytes = 64U << 10;
 /// The parts of a registry that all its calls use.
 struct Depot {
   Depot(Desk& desk, Admission& admission, const FollowedKeys& auth, UniqueFunction<void()> started);
+  /// Tells the broker, for `sluice auth status`. A flood of denials is counted only in part.
+  void report_denial(const Caller& caller, Right right, std::string_view repository);
 
   const Context& context;
   BrokerLogins logins;
+  PublicPulls public_pulls;
   const Bucket bucket = context.clients.images.objects(std::string(kImageBucket));
   const images::Store store{bucket};
   Upkeep upkeep;
@@ -34,6 +38,8 @@ struct Depot {
   std::uint64_t bytes_in = 0, bytes_out = 0;
   BlobChecks checks{context, bucket, upkeep};
   SideThread thread;
+  std::size_t open_reports = 0;
+  Lifetime life;
 };
 
 void refuse_visit(Visit& visit, const Failure& failure);
@@ -65,6 +71,7 @@ class Call : public web::Task {
   /// Refuses the call.
   virtual void on_error(const Error& error);
 
+  bool may_pull(const broker::Access& rights, std::string_view repository) const;
   /// The wait may be long, so it checks the caller again.
   void await_turn(Transfers& among, std::function<void()> next);
   /// Tells whether a pusher may rely on the blob. It checks the caller again, too.
@@ -87,11 +94,13 @@ class Call : public web::Task {
   const Endpoint endpoint_;
   Transfer transfer_;
   Lifetime life_;
+
+ private:
+  const broker::Access* admit_stranger(const Stranger& stranger);
 };
 
 /// Whether the error says that the bucket or an object does not exist.
 bool is_absence(const Error& error);
-bool may_pull(const broker::Access& rights, std::string_view repository);
 
 // Each of these makes the visit's call.
 Call& make_download(Visit& visit, Depot& depot, Endpoint endpoint);

@@ -23,6 +23,7 @@ std::optional<Endpoint> split_path(std::string_view path) {
   if (path == kRoot || path == "/v2") return Endpoint{Kind::root};
   if (!path.starts_with(kRoot)) return std::nullopt;
   path.remove_prefix(kRoot.size());
+  if (path == "_token") return Endpoint{Kind::token};
   if (path == "_catalog") return Endpoint{Kind::catalog};
   const std::string_view last = take_last_part(path), word = take_last_part(path);
   const auto found = [&](Kind kind) { return Endpoint{kind, std::string(path), web::percent_decoded(last)}; };
@@ -51,7 +52,7 @@ bool takes_method(Kind kind, std::string_view method) {
 
 Result<void> check_names(const Endpoint& endpoint) {
   const auto& [kind, repository, reference] = endpoint;
-  if (kind == Kind::root || kind == Kind::catalog) return {};
+  if (kind == Kind::root || kind == Kind::token || kind == Kind::catalog) return {};
   if (auto checked = images::check_repository(repository); !checked) return checked;
   const bool has_digest =
       kind == Kind::blob || kind == Kind::referrers || (kind == Kind::manifest && images::names_digest(reference));

@@ -13,6 +13,7 @@ struct Endpoint {
   /// All are below /v2/. NAME may have slashes, and the words of this list.
   enum class Kind : std::uint8_t {
     root,
+    token,      ///< _token
     catalog,    ///< _catalog
     tags,       ///< NAME/tags/list
     referrers,  ///< NAME/referrers/DIGEST
@@ -22,7 +23,7 @@ struct Endpoint {
     upload,     ///< NAME/blobs/uploads/ID
   };
   Kind kind = Kind::root;
-  std::string repository = {};  ///< valid; empty for the first two kinds
+  std::string repository = {};  ///< valid; empty for the first three kinds
   std::string reference = {};   ///< the last part of the path. A digest is valid, and a tag or an id need not be
 };
 

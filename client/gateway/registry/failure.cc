@@ -76,7 +76,8 @@ WholeAnswer answer_for(const Failure& failure) {
   whole.body += "}]}\n";
   whole.fields.add("Content-Type", "application/json");
   whole.fields.add("Cache-Control", "no-store");
-  if (whole.status == 401) whole.fields.add("WWW-Authenticate", R"(Basic realm="sluice")");
+  if (whole.status == 401 && !whole.fields.get("WWW-Authenticate"))
+    whole.fields.add("WWW-Authenticate", R"(Basic realm="sluice")");
   if (whole.status == 429 || whole.status == 503) whole.fields.add("Retry-After", "1");
   return whole;
 }

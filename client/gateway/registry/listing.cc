@@ -1,4 +1,4 @@
-// The root, and the lists of repositories, tags and referrers. A page that is not the last one has a Link to the next.
+// The root, tokens, and the lists of repositories, tags and referrers. A page that is not the last one has a Link to the next.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -27,6 +27,7 @@ class Listing final : public Call {
     using enum Endpoint::Kind;
     fields_.add("Content-Type", endpoint_.kind == referrers ? images::kOciIndex : "application/json");
     if (endpoint_.kind == root) return reply(200, std::move(fields_), "{}");
+    if (endpoint_.kind == token) return reply(200, std::move(fields_), token_answer(visit_.caller));
     if (const std::string count = parameter("n").value_or(""); !count.empty()) {
       if (!count_in(count)) return refuse({kBadParameter, "The parameter n takes a number, such as 100."});
       most_ = std::min(*count_in(count), most_);
@@ -50,7 +51,7 @@ class Listing final : public Call {
       const broker::Access* const rights = admit();
       if (rights == nullptr) return;
       Sorted names = std::move(all).value_or(Sorted());
-      std::erase_if(names, [rights](const std::string& name) { return !may_pull(*rights, name); });
+      std::erase_if(names, [this, rights](const std::string& name) { return !may_pull(*rights, name); });
       send_page(R"({"repositories":[)", names);
     }));
   }
