@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "client/cli/backup/backup_check.h"
-#include "protocol/platform/bucket_names.h"
+#include "protocol/platform/bucket_settings.h"
 
 namespace sluice::cli {
 namespace {
@@ -18,14 +18,20 @@ Outcome copy_bucket(BackupCopy& copy, const std::filesystem::path& directory, co
   const auto is_over = [&] {
     return crew.stopped() || copy.gone().contains(index.name) || copy.gone().contains(data.name);
   };
+  const std::vector<BackupPartition> at_start = data.partitions;
   ChunkCensus census;
   std::map<std::string, std::string> broken_before;
   for (int round = 0; round < kMostBucketRounds; ++round) {
     if (auto problem = copy.copy_anew(bucket.index); problem || is_over()) return problem;
     BucketContents contents;
     if (auto problem = contents.load(directory, index)) return problem;
-    if (!contents.has_rows()) return copy.copy_anew(bucket.data);
-    if (auto problem = copy.copy_on(bucket.data, census); problem || is_over()) return problem;
+    if (!contents.has_rows() && !was_made_for_bucket(data)) return copy.copy_anew(bucket.data);
+    // A row comes before its chunks, and never returns. Only a newer chunk may get its row in a later round.
+    const auto is_garbage = [&](const Record& record) {
+      return record.offset < at_start[static_cast<std::size_t>(record.partition)].end &&
+             contents.lacks_owner(record.key.value_or(""));
+    };
+    if (auto problem = copy.copy_on(bucket.data, census, is_garbage); problem || is_over()) return problem;
     // A row that outlives the loss of its chunks is broken at the broker, too. No round can mend that.
     auto broken = contents.broken_rows(census);
     if (std::ranges::includes(broken_before, broken)) return {};

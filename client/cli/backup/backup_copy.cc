@@ -42,6 +42,7 @@ struct BackupCopy::Share {
   // Only copy_on() sets these. Its shares have one partition.
   ChunkCensus* census = nullptr;
   std::int64_t end = 0;
+  IsGarbage is_garbage = {};
 };
 
 struct BackupCopy::Part {
@@ -49,6 +50,7 @@ struct BackupCopy::Part {
       : topic(topic_at),
         name{of.backup_.topics[topic_at].name, static_cast<std::int32_t>(index)},
         census(share.census),
+        is_garbage(share.is_garbage),
         compacted(census == nullptr && of.backup_.topics[topic_at].has_policy("compact")),
         next(known.bytes == 0 ? known.start : known.end),
         end(census == nullptr ? known.end : share.end),
@@ -56,6 +58,7 @@ struct BackupCopy::Part {
   const std::size_t topic;
   const TopicPartition name;
   ChunkCensus* const census;
+  const IsGarbage is_garbage;
   const bool compacted;  ///< not the data of a bucket, where no key is replaced, and tombstones don't matter
   std::int64_t next;     ///< all offsets below it have been read
   std::int64_t end;      ///< that of a compacted partition moves on until the reading catches up
@@ -135,14 +138,14 @@ Outcome BackupCopy::copy_anew(std::size_t topic) {
   return copy({topic});
 }
 
-Outcome BackupCopy::copy_on(std::size_t topic, ChunkCensus& census) {
+Outcome BackupCopy::copy_on(std::size_t topic, ChunkCensus& census, const IsGarbage& is_garbage) {
   std::vector<std::int64_t> ends;
   if (auto problem = ask_ends(backup_.topics[topic], ends)) return problem;
   std::vector<Share> all;
   for (std::size_t index = 0; index < ends.size(); ++index) {
     BackupPartition& known = backup_.topics[topic].partitions[index];
     if (known.bytes == 0) known.end = known.start;
-    if (ends[index] > known.end) all.push_back({{{topic, index}}, 0, &census, ends[index]});
+    if (ends[index] > known.end) all.push_back({{{topic, index}}, 0, &census, ends[index], is_garbage});
   }
   return copy_shares(all);
 }
@@ -255,6 +258,7 @@ Outcome BackupCopy::take(Part& part, const Batch& batch, const Batch::Extent& ex
   std::uint64_t records = 0;
   for (const Record& record : batch) {
     if (record.offset < part.next || record.offset >= part.end) continue;
+    if (part.is_garbage && part.is_garbage(record)) continue;
     if (auto problem = part.file.add(record)) return problem;
     ++records;
     if (part.census == nullptr || !record.value) continue;

@@ -21,6 +21,8 @@ namespace sluice::cli {
 /// copy() replaces them by the values of the written files. Thread safety: one call runs at a time.
 class BackupCopy {
  public:
+  using IsGarbage = std::function<bool(const Record&)>;
+
   BackupCopy(Client client, std::filesystem::path directory, Backup& backup, std::chrono::milliseconds timeout,
              Crew& crew)
       : client_(std::move(client)), directory_(std::move(directory)), backup_(backup), timeout_(timeout), crew_(crew) {}
@@ -30,7 +32,7 @@ class BackupCopy {
   /// Drops the files of a topic, and copies it as it is now.
   Outcome copy_anew(std::size_t topic);
   /// Extends the files of a bucket's data up to the present ends, and enters the new chunks. It reads nothing back.
-  Outcome copy_on(std::size_t topic, ChunkCensus& census);
+  Outcome copy_on(std::size_t topic, ChunkCensus& census, const IsGarbage& is_garbage);
   /// The topics that were deleted meanwhile. They are not in the backup.
   const std::set<std::string>& gone() const { return gone_; }
   /// The number of records that were deleted meanwhile, by topic. They are not in the backup either.

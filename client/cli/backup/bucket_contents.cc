@@ -85,6 +85,11 @@ bool BucketContents::keeps(std::int32_t partition, const RecordView& record) con
   return record.value && has_chunk(row->second.value, {record.offset.value, partition, chunk->number});
 }
 
+bool BucketContents::lacks_owner(std::string_view key) const {
+  const auto chunk = parse_chunk_key(key);
+  return chunk && !has_foreign_rows_ && !rows_.contains(chunk->upload);
+}
+
 std::map<std::string, std::string> BucketContents::broken_rows(const ChunkCensus& census) const {
   std::map<std::string, std::string> broken;
   for (const auto& [upload, row] : rows_)

@@ -48,6 +48,8 @@ class BucketContents {
   bool has_rows() const { return !rows_.empty(); }
   /// Whether a restore writes this record of the data topic.
   bool keeps(std::int32_t partition, const RecordView& record) const;
+  /// Whether the key is that of a chunk whose upload is in no object and not open.
+  bool lacks_owner(std::string_view key) const;
   /// The keys of the rows that lack a chunk, by upload.
   std::map<std::string, std::string> broken_rows(const ChunkCensus& census) const;
 
