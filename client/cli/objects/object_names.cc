@@ -18,7 +18,7 @@ struct ObjectNameFlags {
   std::string object, output = "table";
   std::vector<std::string> objects;
   std::optional<std::int64_t> revision;
-  bool if_exists = false;
+  bool if_exists = false, damaged = false;
 };
 
 /// Each object has a line. A tree of all of them would take ten times the memory.
@@ -40,17 +40,41 @@ std::string objects_table(const Session& session, const std::vector<ObjectInfo>&
                session.terminal.colour_out);
 }
 
+Result<void> read_whole_object(const Bucket& bucket, const std::string& name) {
+  const auto reader = bucket.read(name, {.catch_up = false}).get();
+  if (!reader) return reader.error();
+  while (true) {
+    const auto piece = reader->next().get();
+    if (!piece) return piece.error();
+    if (piece->last) return {};
+  }
+}
+
+Result<std::vector<ObjectInfo>> damaged_among(const Bucket& bucket, const std::vector<ObjectInfo>& objects) {
+  std::vector<ObjectInfo> damaged;
+  for (const ObjectInfo& object : objects) {
+    const auto whole = read_whole_object(bucket, object.name);
+    if (whole || whole.error().code == ErrorCode::not_found) continue;
+    if (whole.error().code != ErrorCode::corrupt && whole.error().code != ErrorCode::io_error) return whole.error();
+    damaged.push_back(object);
+  }
+  return damaged;
+}
+
 int list_objects(Session& session, const ObjectNameFlags& given) {
   if (given.object.empty()) return session.misused("the bucket is missing", "`sluice bucket list` shows the buckets");
   const ObjectPath path(given.object);
   if (!names_bucket(session, path.bucket)) return kUsage;
   const auto client = session.connect();
   if (!client) return kFailed;
-  const auto objects = client->objects(path.bucket).list({.prefix = path.name}).get();
+  const Bucket bucket = client->objects(path.bucket);
+  auto objects = bucket.list({.prefix = path.name}).get();
+  if (objects && given.damaged) objects = damaged_among(bucket, *objects);
   if (!objects) return complain_of_bucket(session, "cannot list the objects", path.bucket, objects.error());
   if (given.output == "json") return session.print(objects_json(path.bucket, *objects));
   if (objects->empty()) {
-    session.note(fmt::format("'{}' has no objects{}", path.bucket, path.name.empty() ? "" : " with this prefix"));
+    session.note(fmt::format("'{}' has no {}objects{}", path.bucket, given.damaged ? "damaged " : "",
+                             path.name.empty() ? "" : " with this prefix"));
     return kDone;
   }
   if (given.output == "table") return session.print(objects_table(session, *objects));
@@ -125,7 +149,8 @@ Command object_list_verb(Session& session) {
           .summary = "show the objects of a bucket",
           .arguments = {{"BUCKET", "its name, or BUCKET/PREFIX for the names that begin so", &given->object, false,
                          Completes::objects}},
-          .flags = {std::move(output)},
+          .flags = {{"--damaged", "", "read each object, and show only those that fail", &given->damaged},
+                    std::move(output)},
           .examples = {{"sluice object list scans", "all objects"},
                        {"sluice object list scans/2026/ --output name", "some names, for xargs"}},
           .instead = "a prefix follows the bucket: `sluice object list BUCKET/PREFIX`",
