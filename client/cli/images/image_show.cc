@@ -9,7 +9,7 @@
 #include "client/cli/base/moment.h"
 #include "client/cli/base/output.h"
 #include "client/cli/base/values.h"
-#include "client/cli/images/images.h"
+#include "client/cli/images/platforms.h"
 #include "protocol/platform/object_row.h"
 
 namespace sluice::cli {
@@ -151,7 +151,8 @@ int list_images(Session& session, const ImageShowFlags& given) {
   return session.print(config_json(json));
 }
 
-std::string image_text(const Repository& repository, const ListedImage& image, std::optional<std::size_t> running) {
+std::string image_text(const Repository& repository, const ListedImage& image, std::optional<std::size_t> running,
+                       const std::vector<std::string>& platforms) {
   const Repository::Entry& manifest = *image.manifest;
   std::string text = facts_text({{"image", images::image_name(repository.name, image.digest)},
                                  {"type", manifest.row.media_type},
@@ -161,8 +162,9 @@ std::string image_text(const Repository& repository, const ListedImage& image, s
                                  {"by", image.pushed.user},
                                  {"running", running ? count_of(*running, "instance") : "unknown"},
                                  {"subject", manifest.row.subject}});
-  for (const auto& [name, list] : {std::pair("tag", &manifest.tags), std::pair("in index", &manifest.parents),
-                                   std::pair("child", &manifest.row.children), std::pair("blob", &manifest.row.blobs)})
+  for (const auto& [name, list] :
+       {std::pair("platform", &platforms), std::pair("tag", &manifest.tags), std::pair("in index", &manifest.parents),
+        std::pair("child", &manifest.row.children), std::pair("blob", &manifest.row.blobs)})
     for (const std::string& one : *list) text += facts_text({{name, one}});
   for (const std::string& digest : manifest.referrers)
     text += facts_text({{"referrer", digest + "  " + repository.manifests.at(digest).row.artifact_type}});
@@ -174,15 +176,20 @@ int describe_image(Session& session, const ImageShowFlags& given) {
   if (!name) return kUsage;
   const auto client = session.connect();
   if (!client) return kFailed;
-  const auto repository = load_repository(images::Store(image_bucket(*client)), name->repository);
+  const Bucket bucket = image_bucket(*client);
+  const auto repository = load_repository(images::Store(bucket), name->repository);
   const auto reference = repository ? whole_reference(*repository, name->reference) : repository.error();
   const auto digest = reference ? repository->resolve(*reference) : reference;
   if (!digest) return complain_of_images(session, "cannot describe the image", digest.error());
   const ListedImage image = listed_image(*repository, *digest, *reference == *digest ? "" : *reference);
   const auto running = instance_count(running_versions(*client, repository->name), image);
-  if (given.output != "json") return session.print(image_text(*repository, image, running));
+  const auto platforms = platforms_of(bucket, *digest);
+  if (!platforms) session.note("the platforms are unknown: " + visible(platforms.error().message));
+  if (given.output != "json")
+    return session.print(image_text(*repository, image, running, platforms.value_or(std::vector<std::string>())));
   ordered_json json = image_json(*repository, image, running);
   json.update({{"tags", image.manifest->tags},
+               {"platforms", platforms ? ordered_json(*platforms) : ordered_json()},
                {"indexes", image.manifest->parents},
                {"children", image.manifest->row.children},
                {"blobs", image.manifest->row.blobs},
@@ -211,9 +218,8 @@ Command image_list_verb(Session& session) {
 Command image_describe_verb(Session& session) {
   auto given = std::make_shared<ImageShowFlags>();
   return {.name = "describe",
-          .summary = "show an image's digest, tags, parts and referrers",
-          .details = {"`sluice object get oci/DIGEST` prints the manifest or the blob itself. An index names the "
-                      "platforms of its children there."},
+          .summary = "show an image's digest, platforms, tags, parts and referrers",
+          .details = {"`sluice object get oci/DIGEST` prints the manifest or the blob itself."},
           .arguments = {image_argument(given->image)},
           .flags = {output_flag(given->output)},
           .examples = {{"sluice image describe shop/orders:1.5.0", "the whole digest, and who has pushed it"}},
