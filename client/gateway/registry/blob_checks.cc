@@ -20,7 +20,7 @@ void BlobChecks::Reading::answer(bool is_sound) {
 BlobChecks::Copy BlobChecks::copy_of(const std::string& digest) const {
   const auto rows = bucket_.rows({.prefix = object_key(digest), .limit = 1});
   const auto row = rows.empty() ? std::nullopt : decode_object_row(rows.front().value);
-  return row ? Copy{std::hash<std::string>()(row->upload), row->size()} : Copy();
+  return row ? Copy{digest, std::hash<std::string>()(row->upload), row->size()} : Copy{digest};
 }
 
 void BlobChecks::check(const std::string& digest, Answer answer) {
@@ -38,7 +38,7 @@ void BlobChecks::check(const std::string& digest, Answer answer) {
   reading.waiting.push_back(std::move(answer));
 }
 
-void BlobChecks::end(Copy copy, const Result<void>& read) {
+void BlobChecks::end(const Copy& copy, const Result<void>& read) {
   const bool is_damaged = !read && is_damage(read.error());
   if (is_damaged) upkeep_.report(read.error());
   if (read || is_damaged) remember(copy, !is_damaged);
@@ -47,7 +47,8 @@ void BlobChecks::end(Copy copy, const Result<void>& read) {
 
 void BlobChecks::note(const std::string& digest, bool is_sound) { remember(copy_of(digest), is_sound); }
 
-void BlobChecks::remember(Copy copy, bool is_sound) {
+void BlobChecks::remember(const Copy& copy, bool is_sound) {
+  if (!is_sound) upkeep_.note_damage(copy.digest);
   const Nanos trusted = std::chrono::seconds(copy.size_bytes / kCheckedBytesASecond);
   verdicts_[copy.id] = {is_sound, context_.clock.steady() + (is_sound ? trusted : kDamageLasts)};
 }

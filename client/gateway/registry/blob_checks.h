@@ -26,6 +26,7 @@ class BlobChecks {
 
  private:
   struct Copy {
+    std::string digest = {};
     std::uint64_t id = 0, size_bytes = 0;
   };
   struct Verdict {
@@ -40,8 +41,8 @@ class BlobChecks {
     Deadline patience;
   };
   Copy copy_of(const std::string& digest) const;
-  void remember(Copy copy, bool is_sound);
-  void end(Copy copy, const Result<void>& read);
+  void remember(const Copy& copy, bool is_sound);
+  void end(const Copy& copy, const Result<void>& read);
 
   const Context& context_;
   const Bucket bucket_;

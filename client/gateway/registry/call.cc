@@ -55,11 +55,6 @@ void refuse_visit(Visit& visit, const Failure& failure) {
   visit.refuse_with(answer_for(failure), failure.kind.reason, failure.cause.empty() ? failure.message : failure.cause);
 }
 
-bool is_absence(const Error& error) {
-  return error.code == ErrorCode::not_found || error.code == ErrorCode::unknown_topic ||
-         error.code == ErrorCode::unknown_topic_id;
-}
-
 bool Call::may_pull(const broker::Access& rights, std::string_view repository) const {
   const std::string name = broker::repository_rule_name(repository);
   return rights.allows(broker::kToPull, name) || depot_.public_pulls.rights().allows(broker::kToPull, name);

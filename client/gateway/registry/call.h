@@ -99,9 +99,6 @@ class Call : public web::Task {
   const broker::Access* admit_stranger(const Stranger& stranger);
 };
 
-/// Whether the error says that the bucket or an object does not exist.
-bool is_absence(const Error& error);
-
 // Each of these makes the visit's call.
 Call& make_download(Visit& visit, Depot& depot, Endpoint endpoint);
 Call& make_blob_upload(Visit& visit, Depot& depot, Endpoint endpoint);

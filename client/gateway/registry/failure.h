@@ -44,6 +44,12 @@ inline bool is_damage(const Error& error) {
   return error.code == ErrorCode::corrupt || error.code == ErrorCode::io_error;
 }
 
+/// Whether the error says that the bucket or an object does not exist.
+inline bool is_absence(const Error& error) {
+  return error.code == ErrorCode::not_found || error.code == ErrorCode::unknown_topic ||
+         error.code == ErrorCode::unknown_topic_id;
+}
+
 Failure failure_of(const Refusal& refusal, std::string cause = {});
 /// For an error of the store or the library.
 Failure failure_of(const Error& error);

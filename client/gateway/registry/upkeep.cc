@@ -8,6 +8,7 @@ namespace {
 
 /// The first collection comes early, or a gateway that restarts often would never collect.
 constexpr Millis kEarlyCollection = std::chrono::minutes(5);
+constexpr Millis kReviewFailureAfter = std::chrono::minutes(2);
 
 }  // namespace
 
@@ -64,7 +65,41 @@ void Upkeep::report(const Error& error) {
   else
     failed_call_.raise({std::string(error_name(error.code)), "the registry fails calls: " + error.message,
                         "Check `sluice status` and `sluice bucket describe oci`. The access log names the repository"});
-  failure_ends_.set(std::chrono::minutes(2));
+  next_review_.set(kReviewFailureAfter);
+}
+
+void Upkeep::note_damage(const std::string& digest) {
+  constexpr std::size_t kMostDamaged = 10'000;
+  if (damaged_.size() < kMostDamaged) damaged_.insert(digest);
+}
+
+/// Clients may not try again for days, so the registry itself finds out whether the cause is gone.
+void Upkeep::review_failure() {
+  if (damaged_.empty() && !failed_call_.is_raised()) return;
+  next_review_.set(kReviewFailureAfter);
+  if (damaged_.empty()) return try_upload();
+  const std::string digest = *damaged_.begin();
+  const auto judge = [this, digest](const Result<void>& whole) {
+    if (!whole && is_damage(whole.error())) return report(whole.error());
+    if (!whole && !is_absence(whole.error())) return;
+    damaged_.erase(digest);
+    review_failure();
+  };
+  images::read_through(bucket_, digest, context_.on_loop(life_, judge));
+}
+
+/// It asks for the usage first, because an upload would create a deleted bucket.
+void Upkeep::try_upload() {
+  const auto begun = [this](const Result<Upload>& upload) {
+    if (!upload) return;
+    upload->abort().forget();
+    if (damaged_.empty()) failed_call_.clear();
+  };
+  bucket_.usage().then(context_.on_loop(life_, [this, begun](const Result<BucketUsage>& usage) {
+    if (usage)
+      return bucket_.upload({.expected_size = BucketOptions().chunk_bytes}).then(context_.on_loop(life_, begun));
+    if (is_absence(usage.error())) failed_call_.clear();
+  }));
 }
 
 void Upkeep::note_push() {

@@ -4,6 +4,8 @@
 // Thread safety: the loop's thread. Owner: Registry.
 #pragma once
 
+#include <set>
+
 #include "client/gateway/base/context.h"
 #include "client/images/collector.h"
 
@@ -19,12 +21,16 @@ class Upkeep {
   std::uint64_t collections() const { return collections_; }
   /// A call has failed, and only the operator can help.
   void report(const Error& error);
+  /// The problem stays until this blob can be read, or is gone.
+  void note_damage(const std::string& digest);
   /// A push was stored, so the bucket has room and the gateway has its rights.
   void note_push();
 
  private:
   void open();
   void end_start();
+  void review_failure();
+  void try_upload();
   void collect();
   void on_collected(const Result<images::CollectedImages>& collected);
 
@@ -33,11 +39,12 @@ class Upkeep {
   UniqueFunction<void()> started_;
   bool is_open_ = false, has_met_damage_ = false;
   std::optional<images::Collector> collector_;
+  std::set<std::string> damaged_;
   std::uint64_t collections_ = 0;
   ProblemSlot own_problem_{context_.problems}, failed_call_{context_.problems};
   Deadline start_ends_{context_.clock, [this] { end_start(); }};
   Deadline next_step_{context_.clock, [this] { is_open_ ? collect() : open(); }};
-  Deadline failure_ends_{context_.clock, [this] { failed_call_.clear(); }};
+  Deadline next_review_{context_.clock, [this] { review_failure(); }};
   Lifetime life_;
 };
 
