@@ -77,6 +77,16 @@ class BucketBackup(RegistryTest):
         self.refused("restore", str(self.backup), "--skip-existing", says=["only one of the two topics", f"topic delete {DATA}"])
         self.assertIn("can't bring back the bucket", self.local(f"backup {self.backup}-half").err)
 
+    def test_garbage_is_not_copied(self):
+        self.store("a")
+        self.local("object remove scans/a")
+        self.local(f"backup {self.backup}-empty")
+        self.store("a", b"small")
+        self.local(f"backup {self.backup}")
+        self.assertLess(sum(file.stat().st_size for file in self.scratch.glob("backup*/*/*")), 100_000)
+        self.restore()
+        self.assert_objects(a=b"small")
+
     def test_an_object_that_is_compacted_away_meanwhile_takes_another_round(self):
         gate = self.gated_node()
         self.store("a")
@@ -118,6 +128,7 @@ class BucketBackup(RegistryTest):
         self.start("object", "get", "scans/broken", str(self.scratch / "file"))
         wait_until(lambda: b"LOST OFFSETS" in self.run_cli("topic", "trim", DATA, "--damaged", "--dry-run").out, "the damage is found")
         self.local(f"topic trim {DATA} --damaged --yes")
+        self.assertEqual(self.local("object list scans --damaged -o name").lines(), ["scans/broken"])
         for done in self.local(f"backup {self.backup}"), self.local(f"backup {self.backup} --verify"), self.restore():
             self.assertRegex(done.err, "lost chunks of 1 object in the bucket 'scans'.*'broken'")
         self.assert_objects(sound=sound, broken=self.store("broken"))

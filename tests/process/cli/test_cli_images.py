@@ -43,6 +43,16 @@ class Images(ImageVerbs, RegistryTest):
         self.assertEqual(self.ok("object", "get", "oci/" + told["digest"]).out, new)
         self.assertEqual(self.ok("image", "list").lines()[1].split()[:3], [ORDERS, "2", "3"])
 
+    def test_platforms_and_the_garbage_of_removed_images(self):
+        arm = self.front.push(ORDERS, "arm", bytes(50_000), config=b'{"os":"linux","architecture":"arm64","variant":"v8"}')
+        children = [descriptor(arm) | {"platform": one} for one in ({"os": "linux", "architecture": "arm64"}, {"os": "unknown"}, 7)]
+        expect(self.front.put_manifest(ORDERS, "all", index_of(manifests=children)), 201)
+        self.assertRegex(self.local(f"image describe {ORDERS}:arm").out.decode(), "platform +linux/arm64/v8")
+        self.assertEqual(self.local(f"image describe {ORDERS}:all -o json").json()["platforms"], ["linux/arm64"])
+        self.assertEqual(self.local("bucket describe oci -o json").json()["garbage_bytes"], 0)
+        self.local(f"image prune {ORDERS} --keep 0 --yes")
+        self.assertGreater(self.local("bucket describe oci -o json").json()["garbage_bytes"], 50_000)
+
     def test_the_commands_of_the_manual(self):
         self.push("1.4.0", "1.5.0")
         additions = {"remove": " --yes", "collect": " --watch 0"}

@@ -15,6 +15,7 @@ class DamagedChunk(CliTest):
         self.node.start()
         self.refused("object", "get", "b/x")  # this read finds the damage, and stops the partition
         self.refused("object", "get", "b/x", says=["disk error", "sluice status"])
+        self.assertGreater(self.ok("bucket", "describe", "b", "-o", "json").json()["used_bytes"], 2 << 20)
         self.ok("object", "remove", "b/x")
         self.ok("object", "collect", "b", "--now")
         self.ok("object", "put", "b/x", "-", given=b"again")

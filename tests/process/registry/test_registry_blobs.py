@@ -114,3 +114,14 @@ class Downloads(RegistryTest):
         expect(registry.ask("HEAD", target), 200)
         self.assertEqual(registry.get(target).body, b"layer")
         registry.gateway.await_problem("corrupt")
+
+    def test_head_and_mount_find_damage_without_a_pull_and_see_a_repair_elsewhere(self) -> None:
+        one, other = self.registry(), self.registry()
+        target, key = f"a/blobs/{one.push_blob('a', BLOB)}", f"objects.oci.index object/{DIGEST}"
+        expect(one.ask("HEAD", target), 200)
+        row = self.local(f"kv get {key}").lines()[0].replace(f":{len(BLOB)} ", f":{len(BLOB) + 1} ")
+        self.local(f"kv put {key} '{row}'")  # the last chunk no longer fits
+        expect(one.ask("HEAD", target), 404)
+        expect(other.ask("POST", f"b/blobs/uploads/?mount={DIGEST}&from=a"), 202)
+        other.push_blob("b", BLOB)
+        expect(one.ask("HEAD", target), 200)
