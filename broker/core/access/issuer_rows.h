@@ -50,13 +50,15 @@ struct Issuer {
   bool has_audience_in(const sasl::ClaimSet& claims) const;
   bool fetches_keys() const { return issues_tokens() && !has_given_keys; }
   /// Only keys with this source count.
-  std::string_view key_source() const { return fetches_keys() ? std::string_view(url) : std::string_view(); }
+  std::string_view key_source() const {
+    return fetches_keys() ? std::string_view(keys_url.empty() ? url : keys_url) : std::string_view();
+  }
   friend bool operator==(const Issuer&, const Issuer&) = default;
 };
 
 struct IssuerKeys {
   std::vector<sasl::OutsideKey> keys = {};
-  std::string source = {};            ///< the issuer's URL at the time of the fetch; empty: the keys were given
+  std::string source = {};            ///< key_source() at the time of the fetch; empty: the keys were given
   std::string failure = {};           ///< of a recent fetch; empty: the last one has succeeded
   std::int64_t failing_since_ms = 0;  ///< only with a failure
   friend bool operator==(const IssuerKeys&, const IssuerKeys&) = default;

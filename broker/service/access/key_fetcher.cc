@@ -104,7 +104,7 @@ Result<void> KeyFetcher::take_keys(const JobPtr& job, const std::string& body) {
 void KeyFetcher::finish(const JobPtr& job, std::vector<sasl::OutsideKey> keys, const std::string& failure) {
   const SteadyTime now = context_.clock.steady();
   const IssuerKeys& stored = context_.auth.keys_of(job->name);
-  IssuerKeys next{std::move(keys), job->url};
+  IssuerKeys next{std::move(keys), job->keys_url.empty() ? job->url : job->keys_url};
   if (!failure.empty()) {
     const bool is_first = stored.failure.empty();
     next.failing_since_ms = is_first ? context_.cluster_time().count() : stored.failing_since_ms;

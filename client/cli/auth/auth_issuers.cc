@@ -1,6 +1,7 @@
 // `sluice auth issuer add`, `set` and `remove`.
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <memory>
 #include <thread>
 
@@ -76,6 +77,12 @@ int write_issuer(Session& session, IssuerOptions& given, bool adds) {
   std::set<std::string> roles;
   for (const broker::ClaimMatch& match : issuer.roles)
     if (issuer.logins && roles.insert(match.role).second) warn_if_without_rules(session, match.role, rules);
+  const auto names_tenant = [](const broker::ClaimMatch& match) { return match.claim == "tid"; };
+  if (issuer.has_tenants() && std::ranges::none_of(issuer.requirements, names_tenant) &&
+      !std::ranges::all_of(issuer.roles, names_tenant))
+    session.note(
+        "warning: anybody can create a tenant, and give its users the claims of --role. Grant roles with --role "
+        "tid:TENANT=ROLE, or add an issuer with your own tenant's URL");
   if (issuer.fetches_keys() && !given.dry_run) warn_if_not_fetched(session, *auth, given.name, old_failure);
   return report_change(
       session, given.dry_run,

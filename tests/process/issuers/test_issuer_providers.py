@@ -60,6 +60,8 @@ class Providers(IssuerTest):
         self.issuer.rotate()
         self.auth(f"issuer set corp --keys-url {url}")
         wait_until(lambda: not self.failure(), "the new key")
+        self.auth(f"issuer set corp --keys-url {url}/missing")
+        self.assertEqual(self.stored()["keys"], [])
         self.assertEqual(self.issuer.asked[DISCOVERY], 0)
         self.assertIn("must begin with https", self.run_cli(*self.words(f"issuer set corp --keys-url {url.replace('https', 'http')}")).err)
 
@@ -68,6 +70,7 @@ class Providers(IssuerTest):
         self.issuer.url = origin + "/{tenantid}/v2.0"
         self.issuer.answers["/common/v2.0/.well-known/openid-configuration"] = (200, {}, json.dumps({"issuer": self.issuer.url, "jwks_uri": origin + KEY_SET}))
         self.trust()
+        self.assertIn("anybody can create a tenant", self.auth("issuer set corp --role roles:boss=admin --dry-run").err)
         token = self.issuer.token(iss=f"{origin}/a/v2.0", tid="a")
         self.assertEqual(self.verdict(token)["principal"], "User:corp:a/anna")
         for named, tenant in (("a", "b"), ("", None), ("a/b", "a/b")):
