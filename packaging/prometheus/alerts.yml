@@ -1,5 +1,6 @@
 # Prometheus' rules for Sluice. Name this file in `rule_files`, and scrape each cluster as one job whose name begins with
-# `sluice`. Each node reports the whole cluster, so the rules join the nodes of a job.
+# `sluice`. Each node reports the whole cluster, so the rules join the nodes of a job. They need Prometheus 2.42.
+# The severities are error, warning and notice. docs/operate/alerts.md maps them to those of PagerDuty.
 groups:
   - name: sluice
     rules:
@@ -49,12 +50,29 @@ groups:
         labels: {severity: notice}
         annotations:
           summary: "the cluster has not been balanced for a day. `sluice cluster balance --resume` ends the pause"
+      # A problem of the same subject that tells more about the cause replaces a symptom. keep_firing_for covers a restart.
       - alert: SluiceGatewayProblem
-        expr: max by (job, code) (sluice_gateway_problems) > 0
+        expr: |
+          max by (job, code, subject, severity) (
+            sluice_gateway_problem{code!~"route_failing|webhook_failing"} or on (job, subject) sluice_gateway_problem)
+          unless on (subject) sluice_problem{code=~"service_without_instances|policy_without_instances|split_without_instances"}
+        for: 30s
+        keep_firing_for: 1m
+        annotations:
+          summary: "{{ $labels.code }} {{ $labels.subject }}: `sluice gateway status` says what to do"
+      # Gateways of release 0.3.0 only count their problems.
+      - alert: SluiceGatewayProblem
+        expr: max by (job, code) (sluice_gateway_problems unless on (job, code) sluice_gateway_problem) > 0
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.code }}: `sluice gateway status` says what to do"
+      - alert: SluiceGatewayIsDown
+        expr: up{job=~"sluice-gateway.*"} == 0 and on (job) up == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "the gateway {{ $labels.instance }} does not serve its metrics"
 
   - name: sluice-applications
     rules:
@@ -65,7 +83,9 @@ groups:
         annotations:
           summary: "{{ $labels.group }} has {{ $value }} unprocessed records of {{ $labels.topic }}"
       - alert: ServiceHasNoInstance
-        expr: max by (job, service) (sluice_service_instances{state="up"}) == 0
+        expr: |
+          max by (job, service) (sluice_service_instances{state="up"}) == 0
+          unless on (job, service) label_replace(sluice_problem{code="service_crash_loop"}, "service", "$1", "subject", "(.*)")
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -85,10 +105,10 @@ groups:
         annotations:
           summary: "{{ $labels.subject }} has lost jobs. Publish them again, and set keep or raise retention.bytes"
       - alert: QueueHasNewDeadJobs
-        expr: max by (job, queue) (increase(sluice_queue_outcomes_total{outcome="dead"}[15m])) > 0 unless on (job, queue) sluice_queue_muted
+        expr: max by (job, queue) (sluice_queue_jobs{state="dead"}) > 0 unless on (job, queue) sluice_queue_muted
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.queue }} has new dead jobs. Peek at them, and then redrive or purge them"
+          summary: "{{ $labels.queue }} has dead jobs. Peek at them, and then redrive or purge them"
       - alert: QueueHasNoWorker
         expr: sluice_queue_oldest_seconds{state="ready"} > 300 and on (job, queue) sluice_queue_workers == 0 unless on (job, queue) sluice_queue_muted
         labels: {severity: warning}

@@ -92,6 +92,46 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 35m
         exp_samples: [{labels: '{alertname="SluiceGatewayProblem"}', value: 1}]
+  - name: a route fails at two gateways, which restart
+    interval: 1m
+    input_series:
+      - {series: 'sluice_gateway_problem{job="sluice-gateway",instance="a",code="route_failing",subject="orders",severity="error"}', values: 1+0x34 stale}
+      - {series: 'sluice_gateway_problem{job="sluice-gateway",instance="b",code="route_failing",subject="orders",severity="error"}', values: 1+0x34 stale}
+    promql_expr_test:
+      - expr: count by (alertname, subject) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples: [{labels: '{alertname="SluiceGatewayProblem",subject="orders"}', value: 1}]
+  - name: a route fails for a known reason
+    interval: 1m
+    input_series:
+      - {series: 'sluice_gateway_problem{job="sluice-gateway",instance="a",code="route_failing",subject="orders",severity="error"}', values: 1+0x40}
+      - {series: 'sluice_gateway_problem{job="sluice-gateway",instance="a",code="missing_right",subject="orders",severity="error"}', values: 1+0x40}
+      - {series: 'sluice_gateway_problems{job="sluice-gateway",code="route_failing"}', values: 1+0x40}
+    promql_expr_test:
+      - expr: count by (code) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples: [{labels: '{code="missing_right"}', value: 1}]
+  - name: a crash loop explains its effects
+    interval: 1m
+    input_series:
+      - {series: 'sluice_gateway_problem{job="sluice-gateway",instance="a",code="route_failing",subject="orders",severity="error"}', values: 1+0x40}
+      - {series: 'sluice_gateway_problem{job="sluice-gateway",instance="a",code="no_instance",subject="orders",severity="error"}', values: 1+0x40}
+      - {series: 'sluice_problem{job="sluice",code="service_crash_loop",subject="orders",severity="warning"}', values: 1+0x40}
+      - {series: 'sluice_problem{job="sluice",code="service_without_instances",subject="orders",severity="warning"}', values: 1+0x40}
+      - {series: 'sluice_service_instances{job="sluice",service="orders",state="up"}', values: 0+0x40}
+    promql_expr_test:
+      - expr: count by (code) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples: [{labels: '{code="service_crash_loop"}', value: 1}]
+  - name: one of two gateways is dead
+    interval: 1m
+    input_series:
+      - {series: 'up{job="sluice-gateway",instance="a"}', values: 1+0x40}
+      - {series: 'up{job="sluice-gateway",instance="b"}', values: 0+0x40}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples: [{labels: '{alertname="SluiceGatewayIsDown"}', value: 1}]
   - name: one group falls behind, and another catches up
     interval: 1m
     input_series:
@@ -128,12 +168,12 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 35m
         exp_samples: [{labels: '{alertname="QueueHasLostJobs"}', value: 1}]
-  - name: a new dead job, and an old one
+  - name: a dead job alerts until it is redriven
     interval: 1m
     input_series:
-      - {series: 'sluice_problem{job="sluice",instance="a",code="queue_dead",subject="q",severity="notice"}', values: 1+0x40}
-      - {series: 'sluice_queue_outcomes_total{job="sluice",queue="q",outcome="dead"}', values: 0+0x30 1+0x10}
-      - {series: 'sluice_queue_outcomes_total{job="sluice",queue="old",outcome="dead"}', values: 1+0x40}
+      - {series: 'sluice_problem{job="sluice",code="queue_dead",subject="q",severity="notice"}', values: 1+0x40}
+      - {series: 'sluice_queue_jobs{job="sluice",queue="q",state="dead"}', values: 1+0x40}
+      - {series: 'sluice_queue_jobs{job="sluice",queue="redriven",state="dead"}', values: 1+0x30 0+0x10}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 35m

@@ -38,7 +38,8 @@ class Rules(unittest.TestCase):
     def test_rules_and_causes_name_only_codes_that_exist(self):
         known = set(re.findall(r"^\| `(\w+)` \|", (ROOT / "docs/internals/protocol.md").read_text(), re.MULTILINE)) | {"broker_unreachable"}
         causes = ROOT / "client/gateway/alerts/causes.h"
-        known |= {f"gateway_{code}" for file in (ROOT / "client/gateway").rglob("*.cc") for code in re.findall(r'"(\w+)"', file.read_text())}
+        sources = [*(ROOT / "client/gateway").rglob("*.cc"), *(ROOT / "client/gateway/definitions").glob("*.h")]
+        known |= {prefix + code for file in sources for code in re.findall(r'"(\w+)"', file.read_text()) for prefix in ("", "gateway_")}
         lists = re.findall(r'code[=!]~?"(.*?)"', RULES.read_text()) + re.findall(r'"(.*?)"', causes.read_text())
         self.assertEqual(set(re.findall(r"\w+", " ".join(lists))) - known, {"gateway_unauthenticated"})  # an error of the library
 
