@@ -64,6 +64,17 @@ class TwoDeadNodes(ClusterAlerts):
         self.one_alert_and_one_end(watches, "groups_without_leader", "", bring_back)
 
 
+class TwoFrozenNodes(ClusterAlerts):
+    def test_the_gateway_keeps_asking_the_third(self):
+        hook, gateways = watch = self.watch(1)
+        self.await_calm(watch)
+        for node in self.nodes[:2]:
+            self.freeze(node)
+        hook.await_alert("firing", "groups_without_leader")
+        self.pass_rounds(gateways, 3)
+        self.assertEqual(len(hook.events()), 1, hook.alerts())
+
+
 class DeadNodesAndGateway(ClusterAlerts):
     def test_the_younger_gateway_posts_although_the_registry_still_has_the_older_one(self):
         hook, (older, _) = watch = self.watch(2)
@@ -108,6 +119,8 @@ class DeadJobAlert(DeadJobs):
 
 
 class Heir(DeadJobs):
+    MUTED = (*DeadJobs.MUTED, "gateway_silent")
+
     def test_the_younger_gateway_ends_the_alert_of_a_dead_one(self):
         watch = self.watch(2)
         self.kill_a_job()

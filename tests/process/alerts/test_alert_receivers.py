@@ -11,7 +11,7 @@ from broker import BrokerTest, spawn, wait_until
 from certificates import make_pair
 from cli import LIMIT_S
 from gateways import GatewayTest, GuardedGatewayTest, gateway_binary
-from native_client import NativeClient
+from native_client import ROOT, NativeClient
 from nodes import probe
 from old_broker import old_broker
 from surroundings import has_own_network
@@ -141,10 +141,10 @@ class AlertRights(AlertSetUp, GuardedGatewayTest):
 
 
 class Alertmanager(AlertSetUp, GatewayTest):
-    def alertmanager(self, hook):
+    def alertmanager(self, hook, own_settings=None):
         """Starts Debian's Alertmanager, which passes alerts on to the hook. Returns its address."""
         settings, log = self.scratch / "alertmanager.yml", self.scratch / "alertmanager.log"
-        settings.write_text(json.dumps({"route": {"receiver": "hook", "group_by": ["code"], "group_wait": "0s", "group_interval": "200ms"},
+        settings.write_text(own_settings or json.dumps({"route": {"receiver": "hook", "group_by": ["code"], "group_wait": "0s", "group_interval": "200ms"},
                                         "receivers": [{"name": "hook", "webhook_configs": [{"url": hook.url}]}]}))
         if not has_own_network():
             self.skipTest("Alertmanager gets its templates through a namespace, and this user can't make one")
@@ -153,6 +153,18 @@ class Alertmanager(AlertSetUp, GatewayTest):
                                           "--web.listen-address=127.0.0.1:0", "--cluster.listen-address="], self.enterContext(log.open("wb"))))
         self.addCleanup(server.kill)
         return wait_until(lambda: re.search(r'Listening on" address=(\S+)\n', log.read_text()), "Alertmanager listens")[1]
+
+    def test_the_route_of_the_manual_gives_pagerduty_its_own_severities(self):
+        hook = Hook(self)
+        route = re.search(r"```yaml\n(route:.*?)```", (ROOT / "docs/operate/alerts.md").read_text(), re.DOTALL)[1]
+        local, urls = re.subn(r"url: https:\S+", f"url: {hook.url}", route.replace("group_wait: 10s", "group_wait: 0s"))
+        self.assertEqual(urls, route.count("routing_key"))
+        receiver = f"alertmanager=http://{self.alertmanager(hook, local)}"
+        self.put("route/shop", "{")
+        self.alerting(receiver)
+        self.assertEqual(trial("--alert", receiver).returncode, 0)
+        wait_until(lambda: len(hook.posts) == 2, "both events", ALERT_LIMIT_S)
+        self.assertEqual({one["payload"]["severity"]: "'shop'" in one["payload"]["summary"] for one in hook.posts}, {"critical": True, "info": False})
 
     def test_it_takes_an_alert_its_renewal_and_its_end(self):
         hook = Hook(self)
