@@ -10,6 +10,10 @@ namespace sluice::sasl {
 
 /// Secret scanners find secrets by this prefix.
 inline constexpr std::string_view kSecretPrefix = "slu_";
+/// A secret that was made elsewhere has at least this size. Only a password for Kafka's clients can be shorter.
+inline constexpr std::size_t kLeastSecretBytes = 32;
+/// A gateway reads an administrator's secret as an empty row with this comment, and a password as one without.
+inline constexpr std::string_view kWithheldHash = "withheld";
 
 /// Returns the prefix and 32 random bytes in base64url: 47 characters that need no escaping anywhere.
 std::string make_secret(Random& random);

@@ -13,11 +13,12 @@
 #include "protocol/base/saved_text.h"
 #include "protocol/base/utf8.h"
 #include "protocol/sasl/scram.h"
+#include "protocol/sasl/secret.h"
 
 namespace sluice::broker {
 namespace {
 
-constexpr std::size_t kMostAuthFileBytes = 4096, kLeastSecretBytes = 32, kFirstSaltBytes = 16;
+constexpr std::size_t kMostAuthFileBytes = 4096, kFirstSaltBytes = 16;
 
 }  // namespace
 
@@ -62,9 +63,9 @@ Result<std::vector<RowChange>> first_admin_rows(const std::string& path) {
     return wrong_file(fmt::format("{} must have one line, NAME:SECRET", path));
   const std::string_view name = text.substr(0, colon), secret = text.substr(colon + 1);
   if (auto legal = check_user_name(name); !legal) return wrong_file(fmt::format("{}: {}", path, legal.error().message));
-  if (secret.size() < kLeastSecretBytes)
+  if (secret.size() < sasl::kLeastSecretBytes)
     return wrong_file(fmt::format("the secret in {} needs at least {} characters; `openssl rand -hex 32` makes one",
-                                  path, kLeastSecretBytes));
+                                  path, sasl::kLeastSecretBytes));
   User user{.comment = "from auth.first_admin"};
   Secret verifiers{.sha256 = sasl::digest(sasl::Hash::sha256, secret)};
   sasl::SecureRandom random;

@@ -7,6 +7,7 @@
 #include "broker/service/access/target_gate.h"
 #include "broker/service/tables/row_checks.h"
 #include "protocol/base/words.h"
+#include "protocol/sasl/secret.h"
 
 namespace sluice::broker {
 namespace {
@@ -102,10 +103,13 @@ class PlatformGate::GuardedReader final : public RowReader {
       const auto key = parse_auth_key(row->key);
       if (row->removed || !key || key->kind != AuthKey::Kind::secret) continue;
       const Secret* const secret = view.secret(key->name, key->slot);
-      if (secret == nullptr || secret->sha256.empty() || view.administrators().contains(std::string(key->name)))
-        continue;
+      const bool has_hash = secret != nullptr && !secret->sha256.empty();
       Row filled = *row;
-      filled.value = encode_row(Secret{.sha256 = secret->sha256, .expires_ms = secret->expires_ms});
+      std::erase_if(filled.attributes, [](const RowAttribute& one) { return one.name == attribute::kComment; });
+      if (has_hash && view.administrators().contains(std::string(key->name)))
+        add_attribute(filled.attributes, attribute::kComment, sasl::kWithheldHash);
+      else if (has_hash)
+        filled.value = encode_row(Secret{.sha256 = secret->sha256, .expires_ms = secret->expires_ms});
       row = std::make_shared<const Row>(std::move(filled));
     }
     return true;

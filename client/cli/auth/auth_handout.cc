@@ -15,7 +15,7 @@ namespace sluice::cli {
 namespace {
 
 /// The broker checks a secret with one hash, so it must be too long to guess. kcat reads only short lines.
-constexpr std::size_t kLeastSecretBytes = 32, kMostSecretBytes = 256;
+constexpr std::size_t kMostSecretBytes = 256;
 
 std::string with_backslashes(std::string_view text, std::string_view before) {
   std::string escaped;
@@ -81,8 +81,8 @@ Result<std::string> foreign_password(std::string_view content) {
 
 Result<std::string> foreign_secret(std::string_view content) {
   content = trim_saved_text(content);
-  if (content.size() < kLeastSecretBytes || content.size() > kMostSecretBytes)
-    return invalid_argument(fmt::format("a secret has {} to {} characters", kLeastSecretBytes, kMostSecretBytes));
+  if (content.size() < sasl::kLeastSecretBytes || content.size() > kMostSecretBytes)
+    return invalid_argument(fmt::format("a secret has {} to {} characters", sasl::kLeastSecretBytes, kMostSecretBytes));
   if (!std::ranges::all_of(content, [](char c) { return c > ' ' && c <= '~'; }))
     return invalid_argument("a secret is one line of ASCII without spaces");
   if (sasl::looks_like_token(content)) return invalid_argument("this is a token, and no secret");

@@ -2,6 +2,8 @@
 
 #include <set>
 
+#include "protocol/sasl/secret.h"
+
 namespace sluice::gateway {
 
 FollowedKeys::FollowedKeys(const Context& context, std::string what, std::vector<std::string> prefixes, Changed changed)
@@ -32,7 +34,9 @@ void FollowedKeys::take(sluice_config::KeyChanges told) {
     if (rows_.erase(key) != 0) changes.emplace_back(key, std::nullopt);
   for (const auto& entry : told.changed) {
     const auto [row, is_new] = rows_.try_emplace(entry.key);
-    if (std::exchange(row->second, entry.value) != entry.value || is_new) changes.emplace_back(entry.key, entry.value);
+    const std::string& value =
+        entry.value.empty() && entry.comment == sasl::kWithheldHash ? entry.comment : entry.value;
+    if (std::exchange(row->second, value) != value || is_new) changes.emplace_back(entry.key, value);
   }
   has_rows_ = true;
   changed_(changes);

@@ -35,6 +35,13 @@ void Logins::apply(std::string_view key, const std::optional<std::string>& value
   constexpr std::size_t kMostTouched = 100'000;
   view_.apply(key, value);
   const auto row = broker::parse_auth_key(key);
+  if (row && row->kind == Kind::secret) {
+    const broker::Secret* const secret = view_.secret(row->name, row->slot);
+    if (value && (secret == nullptr || secret->sha256.empty()))
+      unseen_[std::string(key)] = *value == sasl::kWithheldHash ? sasl::kLeastSecretBytes : 0;
+    else
+      unseen_.erase(std::string(key));
+  }
   if (!row || (row->kind == Kind::signing_key && !value) || touched_at_.size() == kMostTouched) {
     touched_at_.clear();
     all_touched_at_ = view_.changes();
@@ -137,11 +144,13 @@ broker::CheckedIdentity Logins::local_user(const std::string& name, std::int64_t
 }
 
 /// The gateway has no hash of an administrator's secret, or of a password from Kafka's tools.
-bool Logins::has_unseen_password(std::string_view user) const {
+bool Logins::may_be_unseen_secret(std::string_view user, std::string_view password) const {
+  if (view_.user(user) == nullptr) return false;
   for (std::size_t slot = 0; slot < broker::kSecretsAUser; ++slot)
-    if (const broker::Secret* const secret = view_.secret(user, slot); secret != nullptr && !secret->sha256.empty())
-      return false;
-  return view_.user(user) != nullptr;
+    if (const auto row = unseen_.find(broker::secret_key(user, slot));
+        row != unseen_.end() && password.size() >= row->second)
+      return true;
+  return false;
 }
 
 bool Logins::is_private(Credential credential) const {
@@ -149,7 +158,7 @@ bool Logins::is_private(Credential credential) const {
   const std::string_view text = credential.text;
   if (credential.form == Credential::Form::basic) {
     const auto [user, password] = parts_of_basic(text);
-    return has_unseen_password(user) || is_private({Credential::Form::bearer, user}) ||
+    return may_be_unseen_secret(user, password) || is_private({Credential::Form::bearer, user}) ||
            is_private({Credential::Form::bearer, password});
   }
   if (text.starts_with(sasl::kSecretPrefix) && text.size() >= kSecretBytes) return true;

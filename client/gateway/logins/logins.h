@@ -23,7 +23,7 @@ class Logins {
   Logins(std::string audience, std::size_t most_remembered)
       : audience_(std::move(audience)), most_remembered_(most_remembered) {}
 
-  /// As AuthView::apply().
+  /// As AuthView::apply(). The value of an administrator's secret is sasl::kWithheldHash.
   void apply(std::string_view key, const std::optional<std::string>& value);
   const broker::AuthView& view() const { return view_; }
 
@@ -39,7 +39,7 @@ class Logins {
   broker::CheckedIdentity prove(Credential credential, WallTime now) const;
   broker::CheckedIdentity prove_bearer(std::string_view text, WallTime now) const;
   broker::CheckedIdentity local_user(const std::string& name, std::int64_t expires_ms) const;
-  bool has_unseen_password(std::string_view user) const;
+  bool may_be_unseen_secret(std::string_view user, std::string_view password) const;
   void remember(std::uint64_t hash, CallerPtr caller);
 
   const std::string audience_;
@@ -48,6 +48,8 @@ class Logins {
   /// The count of the view's changes at the last change of a user, an issuer or a link, by the key of its row.
   std::unordered_map<std::string, std::uint64_t> touched_at_;
   std::uint64_t all_touched_at_ = 0;
+  /// The least size of each secret or password without a hash, by the key of its row.
+  std::unordered_map<std::string, std::size_t> unseen_;
   Recent<CallerPtr> passed_{SIZE_MAX};
   std::size_t passed_bytes_ = 0;
 };

@@ -5,7 +5,7 @@
 
 namespace sluice::gateway {
 
-std::vector<OwnedHeader> headers_of(const Visit& visit) {
+std::vector<OwnedHeader> headers_of(Visit& visit) {
   static constexpr std::string_view kAlways[] = {"content-type", "content-encoding", "idempotency-key", "tracestate"};
   const auto& listed = visit.route->given.headers;
   std::vector<OwnedHeader> headers;

@@ -19,7 +19,7 @@ inline Refusal refusal_of_body(const base::Error& error) {
 }
 
 /// The headers that each record and each request of the gateway has, and those of --header. Their names are in lower case.
-std::vector<OwnedHeader> headers_of(const Visit& visit);
+std::vector<OwnedHeader> headers_of(Visit& visit);
 
 class HeldBody : public web::Task, SlowCall {
  public:

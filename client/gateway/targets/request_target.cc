@@ -78,8 +78,9 @@ class Requesting final : public HeldBody {
                     .headers = headers_of(visit_),
                     .key = route.sticky ? visit_.caller_name() : ""};
     request.headers.push_back({"http-method", visit_.request().method});
-    request.headers.push_back({"http-path", target.substr(0, target.find('?'))});
-    request.headers.push_back({"http-query", std::string(visit_.request().query())});
+    const std::size_t query = target.find('?');
+    request.headers.push_back({"http-path", target.substr(0, query)});
+    request.headers.push_back({"http-query", query == std::string::npos ? std::string() : target.substr(query + 1)});
     auto tell = context.on_loop(life_, [this](Result<Reply> reply) { on_reply(std::move(reply)); });
     context.clients.publishing
         .request(std::move(request), route.deadline_ms == 0 ? kBrokerPatience : Millis(route.deadline_ms))

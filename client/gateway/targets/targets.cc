@@ -1,6 +1,6 @@
 #include "client/gateway/targets/targets.h"
 
-#include "client/gateway/visits/visit.h"
+#include "client/gateway/visits/passed_fields.h"
 
 namespace sluice::gateway {
 namespace {
@@ -35,8 +35,8 @@ std::unique_ptr<Target> Targets::make(const std::string& name, const Route& rout
   return std::make_unique<CheckTarget>();
 }
 
-std::string target_of(const Visit& visit) {
-  const std::string& target = visit.request().target;
+std::string target_of(Visit& visit) {
+  std::string target = passed_target(visit);
   if (!visit.route->given.strip) return target;
   const std::string_view rest = visit.route->rest_of(target);
   return std::string(rest.starts_with('/') ? "" : "/").append(rest);

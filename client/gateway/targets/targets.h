@@ -31,6 +31,6 @@ std::unique_ptr<Target> make_request_target(Targets& targets, const std::string&
 std::unique_ptr<Target> make_publish_target(Targets& targets, const std::string& name, const Route& route);
 
 /// The request's path and query for the target. With --strip it lacks the route's own path.
-std::string target_of(const Visit& visit);
+std::string target_of(Visit& visit);
 
 }  // namespace sluice::gateway

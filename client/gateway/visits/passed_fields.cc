@@ -4,6 +4,7 @@
 
 #include "client/gateway/visits/cors.h"
 #include "protocol/base/words.h"
+#include "protocol/transport/web/url.h"
 
 namespace sluice::gateway {
 namespace {
@@ -51,16 +52,18 @@ bool is_reserved(std::string_view plain_name) {
          std::ranges::count(kNames, plain_name) != 0 || web::is_connection_field(plain_name);
 }
 
-bool is_private(const Visit& visit, Credential credential) {
-  if (visit.caller && visit.caller->credential == credential.text) return visit.caller->is_private;
-  return visit.desk.logins.is_private(credential);
+bool drops(Passage& passage, Credential credential, std::string_view place) {
+  if (passage.caller != nullptr && passage.caller->credential == credential.text) return passage.caller->is_private;
+  if (!passage.logins.is_private(credential)) return false;
+  passage.dropped = place;
+  return true;
 }
 
-std::string without_private_cookies(const Visit& visit, std::string_view cookies) {
+std::string without_private_cookies(Passage& passage, std::string_view cookies) {
   std::string kept;
   while (!cookies.empty()) {
     const std::string_view cookie = web::trimmed(cookies.substr(0, cookies.find(';')));
-    if (!is_private(visit, {Credential::Form::bearer, take_cookie(cookies).value}))
+    if (!drops(passage, {Credential::Form::bearer, take_cookie(cookies).value}, "a cookie"))
       kept.append(kept.empty() ? "" : "; ").append(cookie);
   }
   return kept;
@@ -82,27 +85,59 @@ web::Field take_cookie(std::string_view& cookies) {
                                                                                     : value};
 }
 
-web::Fields passed_request_fields(const Visit& visit, bool in_mesh) {
-  const HopFields hop(visit.request().fields);
+web::Fields Passage::fields(const web::Fields& request) {
+  const HopFields hop(request);
   web::Fields passed;
   std::string spelled;
-  for (const web::Field field : visit.request().fields) {
+  for (const web::Field field : request) {
     spell_plainly(field.name, spelled);
     const std::string_view name = spelled;
-    if (is_reserved(name) || hop.contains(field.name) || (name == "tracestate" && !visit.trace.is_callers())) continue;
+    if (is_reserved(name) || hop.contains(field.name) || (name == "tracestate" && !has_callers_trace)) continue;
     if (in_mesh && name.starts_with("x-envoy-")) continue;
     if (name == "cookie") {
-      if (const std::string kept = without_private_cookies(visit, field.value); !kept.empty())
+      if (const std::string kept = without_private_cookies(*this, field.value); !kept.empty())
         passed.add_checked({field.name, kept});
       continue;
     }
     if (name == "authorization" || name == "x-api-key" || name == "x-consul-token") {
       auto credential = credential_in(field.value);
       if (!credential) credential = {Credential::Form::bearer, field.value.substr(field.value.find_last_of(" \t") + 1)};
-      if (is_private(visit, *credential)) continue;
+      const char* const place = name == "authorization" ? "Authorization"
+                                : name == "x-api-key"   ? "X-Api-Key"
+                                                        : "X-Consul-Token";
+      if (drops(*this, *credential, place)) continue;
     }
     passed.add_checked(field);
   }
+  return passed;
+}
+
+std::string Passage::target(std::string sent) {
+  const std::size_t query = sent.find('?');
+  if (sent.find("access_token", query) == std::string::npos) return sent;
+  std::string kept = sent.substr(0, query);
+  for (std::size_t end = query; end < sent.size();) {
+    const std::size_t start = end + 1;
+    end = std::min(sent.find('&', start), sent.size());
+    const std::string_view parameter = std::string_view(sent).substr(start, end - start);
+    const std::vector<std::string> token = web::query_values(parameter, "access_token");
+    if (token.empty() || !drops(*this, {Credential::Form::bearer, token[0]}, "access_token"))
+      kept.append(kept.size() == query ? "?" : "&").append(parameter);
+  }
+  return kept;
+}
+
+web::Fields passed_request_fields(Visit& visit, bool in_mesh) {
+  Passage passage{visit.desk.logins, visit.caller.get(), visit.trace.is_callers(), in_mesh, visit.dropped};
+  web::Fields passed = passage.fields(visit.request().fields);
+  visit.dropped = passage.dropped;
+  return passed;
+}
+
+std::string passed_target(Visit& visit) {
+  Passage passage{.logins = visit.desk.logins, .caller = visit.caller.get(), .dropped = visit.dropped};
+  std::string passed = passage.target(visit.request().target);
+  visit.dropped = passage.dropped;
   return passed;
 }
 
@@ -111,7 +146,7 @@ void add_upgrade(web::Fields& fields) {
   fields.add("Upgrade", "websocket");
 }
 
-web::Fields forwarded_fields(const Visit& visit, bool in_mesh) {
+web::Fields forwarded_fields(Visit& visit, bool in_mesh) {
   const Route& route = visit.route->given;
   const std::string_view host = visit.request().fields.get("host").value_or(route.service);
   web::Fields fields = passed_request_fields(visit, in_mesh);

@@ -15,11 +15,26 @@ inline constexpr std::string_view kUnreachedField = "sluice-unreached";
 /// Its other errors have their cause in this field.
 inline constexpr std::string_view kProxyErrorField = "sluice-proxy-error";
 
-/// The caller's fields that a target may see.
-/// `in_mesh` also drops the fields by which a caller could steer the service's Envoy.
-web::Fields passed_request_fields(const Visit& visit, bool in_mesh = false);
-/// The same for an instance, with the gateway's own fields.
-web::Fields forwarded_fields(const Visit& visit, bool in_mesh);
+/// Filters the parts of one request. Pure.
+struct Passage {
+  /// The caller's fields that a target may see.
+  web::Fields fields(const web::Fields& request);
+  /// Removes each private `access_token` from a path with its query.
+  std::string target(std::string sent);
+
+  const Logins& logins;
+  const Caller* caller = nullptr;
+  bool has_callers_trace = false;
+  bool in_mesh = false;  ///< also drop the fields by which a caller could steer the service's Envoy
+  /// Names the place of a credential that was dropped, although the caller has not logged in with it.
+  std::string_view dropped = {};
+};
+
+/// These two use a Passage, and tell the visit's log what it has dropped.
+web::Fields passed_request_fields(Visit& visit, bool in_mesh = false);
+std::string passed_target(Visit& visit);
+/// The passed fields for an instance, with the gateway's own.
+web::Fields forwarded_fields(Visit& visit, bool in_mesh);
 void add_upgrade(web::Fields& fields);
 /// A service's fields that the caller may see.
 web::Fields passed_answer_fields(const web::Fields& answer, const Route& route);

@@ -23,6 +23,11 @@ Visit::~Visit() {
   }
   if (end_) --route->counts->streams;
   if (!desk.context.options.access_log) return;
+  if (!dropped.empty())
+    detail_.append(detail_.empty() ? "" : "; ")
+        .append("the gateway dropped ")
+        .append(dropped)
+        .append(", because it may be a credential of Sluice");
   const std::string_view none;
   desk.log.write({.route = route ? route->name : none,
                   .method = request().method,

@@ -96,6 +96,7 @@ class Visit final : public web::Task, public RosterEntry {
   // The target sets these.
   bool has_reached_target = false;  ///< the call counts, even if the caller leaves
   std::string instance, version;
+  std::string_view dropped;  ///< as Passage::dropped
   std::vector<FailedAttempt> retried_from;
 
  private:
