@@ -28,6 +28,7 @@ struct KeyFinder : nlohmann::detail::json_sax_acceptor<nlohmann::json> {
   bool end_array() { return nest(-1); }
   bool nest(int step) {
     depth += step;
+    is_wanted = false;
     return true;
   }
   bool key(const std::string& name) {

@@ -81,6 +81,7 @@ std::optional<Credential> credential_in(std::string_view authorization) {
 web::Field take_cookie(std::string_view& cookies) {
   std::string_view value = web::take_item(cookies, ';');
   const std::string_view name = web::take_item(value, '=');
+  value = web::trimmed(value);
   return {name, value.size() >= 2 && value.starts_with('"') && value.ends_with('"') ? value.substr(1, value.size() - 2)
                                                                                     : value};
 }
