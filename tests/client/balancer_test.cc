@@ -46,6 +46,26 @@ TEST_F(BalancerTest, WeightsLatencyAndCallsUnderWayCount) {
   EXPECT_LT(share_of("a"), 80);
 }
 
+TEST_F(BalancerTest, WithAffinityAKeyMovesOnlyToANewInstanceOrFromAnEjectedOne) {
+  const auto owners = [&] {
+    std::string ids;
+    for (int key = 0; key < 1'000; ++key) {
+      const Balancer::MemberPtr chosen = balancer_.choose({.key = std::to_string(key), .affinity = true}, now_);
+      balancer_.finish(*chosen, true, 1ms, now_);
+      ids += chosen->instance.id;
+    }
+    return ids;
+  };
+  for (const char* id : {"a", "b"}) add(id);
+  const std::string before = owners();
+  add("c", 2);
+  const std::string after = owners();
+  EXPECT_NEAR(static_cast<double>(std::ranges::count(after, 'c')), 500, 60);
+  EXPECT_TRUE(std::ranges::equal(before, after, [](char was, char is) { return is == was || is == 'c'; }));
+  EXPECT_EQ(share_of("c", false), 5);
+  EXPECT_EQ(owners(), before);
+}
+
 TEST_F(BalancerTest, FiveFailuresEjectForADoublingTimeButNeverMoreThanAThird) {
   for (const char* id : {"a", "b", "c"}) add(id);
   EXPECT_EQ(share_of("a", false), 5);
