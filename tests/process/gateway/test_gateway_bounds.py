@@ -65,6 +65,18 @@ class Bounds(GatewayTest):
             calls[0].close()
             wait_until(lambda: front.get("/orders").status == 200, "a place is free")
 
+    def test_slow_uploads_give_way_to_another_address(self):
+        with self.capped(240, "--max-address-connections", "2000") as front:
+            for _ in range(1024):
+                front.connect(b"PUT /orders HTTP/1.1\r\nHost: h\r\nContent-Length: 9\r\n\r\nslow")
+            wait_until(lambda: len(self.orders.seen) == 1024, "all places are taken")
+            self.assertEqual([front.get("/orders", source=source).status for source in ("127.0.0.1", "127.0.0.2")], [503, 200])
+            for _ in range(128):
+                front.connect(b"POST /in HTTP/1.1\r\nHost: h\r\nContent-Length: %d\r\n\r\n" % MIB + bytes(MIB - 1))
+            wait_until(lambda: front.connect(b"POST /in HTTP/1.1\r\nHost: h\r\nContent-Length: 500000\r\n\r\n" + bytes(499_999))
+                       and front.metric('refusals_total{route="in",reason="overloaded"}'), "the memory is taken")
+            self.assertEqual(front.post("/in", bytes(900_000), source="127.0.0.2").status, 200)
+
     def test_the_open_files(self):
         with self.capped(60, "--trust-proxy", "127.0.0.1", "--max-address-connections", "5", limits=["--nofile=528"]) as front:
             stream = front.stream("/live")

@@ -43,6 +43,19 @@ class Requests(ForwardingTest):
         self.assertEqual((seen["headers"]["sluice-principal"], seen["headers"]["x-forwarded-for"]), ("User:ANONYMOUS", "127.0.0.1"))
         self.assertRegex(seen["headers"]["traceparent"], r"^00-([0-9a-f]{16})[0-9a-f]{16}-\1-01$")
 
+    def test_the_trace_ratio_reaches_the_service(self):
+        front = self.gateway("--trace-ratio", "0")
+        self.assertEqual([front.get("/orders", **own).json()["headers"]["traceparent"][-2:] for own in ({}, {"traceparent": PARENT})], ["00", "01"])
+
+    def test_a_refused_preflight_names_its_flag(self):
+        self.route("closed", service="orders", allow=["acme"])
+        self.route("narrow", service="orders", methods=["PUT"])
+        for name, status in (("closed", 401), ("narrow", 405), ("orders", 200)):
+            answer = self.front.ask("OPTIONS", f"/{name}", Origin="https://shop.example", Access_Control_Request_Method="PUT")
+            self.assertEqual((answer.status, b"--origin" in answer.body), (status, status != 200))
+        self.assertIn("route set closed --origin", self.logged(route="closed")["detail"])
+        self.assertEqual(self.orders.seen, [("OPTIONS", "/orders")])
+
     def test_any_method_passes(self):
         self.assertEqual(self.front.ask("QUERY", "/orders", b"a").json()["method"], "QUERY")
 
@@ -192,6 +205,18 @@ class Failures(ForwardingTest):
         self.route("split", service="split", sticky=True)
         chosen = [{self.front.get("/split", source=f"127.0.1.{nth}").json()["port"] for _ in range(4)} for nth in range(1, 13)]
         self.assertEqual(({len(one) for one in chosen}, set().union(*chosen)), ({1}, ports))
+
+    def test_affinity_keeps_a_caller_at_one_instance_through_any_gateway(self):
+        services = [self.service("chat") for _ in range(2)]
+        self.route("chat", service="chat", affinity=True)
+        fronts = [self.front, self.gateway()] * 2
+        chosen = [{front.get("/chat", source=f"127.0.1.{nth}").json()["port"] for front in fronts} for nth in range(1, 31)]
+        self.assertEqual(({len(one) for one in chosen}, set().union(*chosen)), ({1}, {one.port for one in services}))
+        own = next(one for one in services if {one.port} == chosen[0])
+        own.scripts["/chat"] = lambda _: own.scripts.clear()  # it closes one connection
+        self.assertEqual(self.front.get("/chat", source="127.0.1.1").json()["port"], own.port)
+        own.close()
+        self.assertEqual(self.front.get("/chat", source="127.0.1.1").status, 200)
 
     def test_a_rolling_restart_fails_no_call(self):
         over, running = threading.Event(), [self.orders, self.service()]

@@ -74,8 +74,12 @@ class Credentials(LoginsTest):
         for text in (self.acme, self.admin_secret, self.own_token(), self.own_token("sluice-gateway"), staff.token(), staff.token(nbf=2**32)):
             for shown in (bearer(text), basic("x", text), {"Authorization": f"Token {text}"}, {"X_Api_Key": text}, {"Cookie": f"c={text}"}):
                 self.assertFalse({"authorization", "x-api-key", "cookie"} & set(front.get("/orders", **shown).json()["headers"]), shown)
-        self.assertNotIn("authorization", front.get("/orders", **basic("boss", "perhaps chosen")).json()["headers"])
-        for shown in (bearer("its own"), basic("acme", "its own"), bearer(self.customers.token()), bearer(self.own_token("orders"))):
+        self.assertNotIn("authorization", front.get("/orders", **basic("boss", "x" * 32)).json()["headers"])
+        (self.scratch / "password").write_text("a chosen password")
+        self.local(f"auth user add old --password-file {self.scratch / 'password'}")
+        wait_until(lambda: "authorization" not in front.get("/orders/old", **basic("old", "a chosen password")).json()["headers"], "it is dropped")
+        self.logged(path="/orders/old", detail="the gateway dropped Authorization, because it may be a credential of Sluice")
+        for shown in (bearer("its own"), basic("acme", "its own"), basic("boss", "its own"), bearer(self.customers.token()), bearer(self.own_token("orders"))):
             self.assertEqual(front.get("/orders", **shown).json()["headers"]["authorization"], shown["Authorization"])
         seen = front.get("/orders", X_Api_Key=self.acme, Cookie=f"a=1; b={self.acme}; c=2").json()["headers"]
         self.assertEqual((seen["sluice-principal"], seen["cookie"]), ("User:acme", "a=1; c=2"))
@@ -134,6 +138,50 @@ class Credentials(LoginsTest):
         self.assertEqual(self.who("/open", X_Api_Key=self.acme), "User:ANONYMOUS")
         self.node.start()
         wait_until(lambda: self.who(X_Api_Key=self.acme) == "User:acme", "logins go on")
+
+
+class Tunnels(LoginsTest):
+    def setUp(self):
+        super().setUp()
+        self.orders = self.service()
+        self.route("orders", service="orders", allow=["Role:partner", "Issuer:customers"], cookie="id", origins=[SHOP])
+        self.front = self.gateway()
+
+    def tunnel(self, target, field="A: b", arrives_as=None):
+        self.orders.echoes_in_tunnel(arrives_as or target)
+        tunnel = self.front.connect(f"GET {target} HTTP/1.1\r\nHost: h\r\nOrigin: {SHOP}\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n{field}\r\n\r\n".encode())
+        self.assertIn(b" 101 ", read_until(tunnel, b"\r\n\r\n"))
+        return tunnel
+
+    def assert_open(self, *tunnels):
+        for tunnel in tunnels:
+            tunnel.sendall(b"still\n")
+            self.assertEqual(read_until(tunnel, b"\n"), b"still\n")
+
+    def test_a_page_has_its_token_in_the_url(self):
+        target = f"/orders?access_token={self.customers.token()}"
+        self.assert_open(self.tunnel(target), self.tunnel(f"/orders?access_token={self.own_token('sluice-gateway')}&a=1", arrives_as="/orders?a=1"))
+        self.assertEqual(self.front.get(target + "&b", Accept="text/event-stream").json()["headers"]["sluice-principal"], "User:customers:anna")
+        self.assertEqual(self.front.get(target).refusal, LOGIN)
+        self.assertEqual(self.front.get(f"/orders?access_token={self.acme}", Connection="Upgrade", Upgrade="websocket").refusal, LOGIN)
+
+    def test_it_stays_as_long_as_its_target_and_its_callers_right(self):
+        token = self.customers.token()
+        partner, page = self.tunnel("/orders", f"X-Api-Key: {self.acme}"), self.tunnel("/orders", f"Cookie: id={token}")
+        inner, last = (self.tunnel(path, f"X-Api-Key: {token}") for path in ("/orders/inner", "/orders"))
+        self.local("auth role add gold acme")
+        self.route("gold", check=True, allow=["Role:gold"])
+        wait_until(lambda: self.who("/gold", X_Api_Key=self.acme) == "User:acme", "the gateway knows the role")
+        allow = ["Role:gold", "Issuer:customers"]
+        self.route("orders", service="orders", allow=allow, cookie="id", origins=[SHOP], quotas=["9/day"], limits=["1/m"], deadline_ms=5000)
+        self.assert_open(partner, page, inner, last)
+        for tunnel, change in ((partner, lambda: self.local("auth role remove gold acme")),
+                               (page, lambda: self.route("orders", service="orders", allow=allow, cookie="id")),
+                               (inner, lambda: self.route("inner", path="/orders/inner", service="orders", allow=["acme"])),
+                               (last, lambda: self.route("orders", service="stock", allow=allow))):
+            self.assert_open(tunnel)
+            change()
+            self.assertEqual(read_until(tunnel), b"")
 
 
 class OwnRecords(LoginsTest):

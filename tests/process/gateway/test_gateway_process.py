@@ -1,4 +1,5 @@
 """The program: flags, its user, TLS, the cache, its end, and the lists of the reference."""
+import ctypes
 import pathlib
 import re
 import signal
@@ -21,7 +22,7 @@ class Process(GatewayTest):
         for flags, status, words in ((["--listen", "8000"], 2, "--listen"), (["--name", "front"], 2, "sluice-gateway-partners"), (["--trust-stale", "5"], 2, "5m"),
                                      (["--trust-proxy", "10.0.0.0/33"], 2, "10.0.0.0/8"), (["--tls-cert", one[0]], 2, "--tls-key"), (["--port", "1"], 2, "--help"),
                                      (["--tls-cert", one[0], "--tls-key", other[1]], 2, "other.key"), (["--tls-cert", "none", "--tls-key", "none"], 2, "No such file"),
-                                     (["--broker", one[0]], 2, "Write file:"),
+                                     (["--broker", one[0]], 2, "Write file:"), (["--trace-ratio", "1%"], 2, "0.01"), (["--trace-ratio", "nan"], 2, "0.01"),
                                      (["--listen", self.node.address], 3, self.node.address), (["--listen", "127.0.0.1:0", "--broker", "file:none"], 2, "none")):
             done = subprocess.run([gateway_binary(), *flags], capture_output=True, text=True, timeout=LIMIT_S, env=self.environment())
             self.assertEqual((done.returncode, words in done.stderr), (status, True), done.stderr)
@@ -57,6 +58,34 @@ class Process(GatewayTest):
         self.assertEqual((Answer(call.getresponse()).status, front.process.wait(LIMIT_S)), (200, 0))
         self.logged(route="orders", status=200)
         self.assertEqual(self.platform().passing("sluice-gateway"), [])
+
+    def test_two_signals_at_once_cut_off_no_call(self):
+        service, go_on = self.service(), threading.Event()
+        service.scripts["/orders"] = lambda call: go_on.wait(LIMIT_S) and call.describe()
+        self.route("orders", service="orders")
+        front = self.gateway()
+        call = front.send("GET", "/orders")
+        wait_until(lambda: service.seen, "the call is under way")
+        with front.paused():
+            ctypes.CDLL(None).tgkill(front.process.pid, front.process.pid, signal.SIGTERM)  # the kernel would merge two signals for the process
+            front.process.terminate()
+        wait_until(lambda: not self.platform().passing("sluice-gateway"), "it drains")
+        go_on.set()
+        self.assertEqual((Answer(call.getresponse()).status, front.process.wait(LIMIT_S)), (200, 0))
+
+    def test_a_restart_during_an_outage_replaces_only_the_predecessor(self):
+        def states():
+            return {one["Service"]["ID"]: {check["Status"] for check in one["Checks"]} for one in self.platform().get("/v1/health/service/sluice-gateway").json()}
+        first = self.gateway("--reuse-port")
+        (dead,) = wait_until(states, "it has registered")
+        neighbour = self.gateway("--reuse-port", port=first.port)
+        (stays,) = wait_until(lambda: set(states()) - {dead}, "both have registered")
+        self.node.kill()
+        first.kill()
+        self.gateway("--reuse-port", port=neighbour.port, ready=False)
+        self.node.start()
+        wait_until(lambda: states().get(dead) != {"passing"}, "the predecessor does not count")
+        self.assertEqual({dead, stays} & set(states()), {stays})  # it has not waited for the broker's suspicion
 
     def test_a_draining_gateway_is_not_ready_but_serves(self):
         front = self.gateway("--stop-delay", "1h", "--reuse-port")

@@ -9,6 +9,7 @@ from issuer import Authority, Signer
 from issuer_case import IssuerTest
 from native_client import ROOT
 from surroundings import has_own_network
+from wire import crc32c
 
 POD = "system:serviceaccount:shop:billing"
 
@@ -93,3 +94,11 @@ class Verbs(IssuerTest):
         self.local(f"restore {backup} --skip-existing")
         self.assertEqual(self.stored("k8s")["links"], [])
         self.assertEqual([one["principal"] for one in self.auth("list --output json").json()], ["User:billing", "User:corp:anna"])
+
+        platform = json.loads(saved := (backup / "platform.json").read_bytes())
+        platform["auth"] = [row for row in platform["auth"] if not row["key"].endswith("/k8s")]
+        (backup / "platform.json").write_bytes(changed := json.dumps(platform).encode())
+        manifest = backup / "manifest.json"
+        manifest.write_text(manifest.read_text().replace(f"{crc32c(saved):08x}", f"{crc32c(changed):08x}"))
+        self.node = self.broker(**self.BROKER)
+        self.refused("restore", str(backup), "--dry-run", "--broker", str(self.node.data), says=["link/k8s"])
