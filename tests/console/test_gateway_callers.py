@@ -10,7 +10,7 @@ from gateways import GuardedGatewayTest
 from http_service import HttpService
 from issuer import Signer
 
-MANUAL = pathlib.Path(__file__).resolve().parents[2] / "docs/develop/gateway-streams.md"
+MANUAL = pathlib.Path(__file__).resolve().parents[2] / "docs/reference/gateway.md"
 FOLLOW = re.search(r"```js\n(.*?)```", MANUAL.read_text(), re.DOTALL)[1] + """
 window.seen = [];
 follow(arguments[0], async () => (await fetch('/token')).text(), data => seen.push(String(data)), why => seen.push(`gap: ${why}`));

@@ -1,4 +1,4 @@
-"""nginx, Traefik and Envoy with the lines of docs/operate/gateway-proxies.md: in front of a gateway, and asking one."""
+"""nginx, Traefik and Envoy with the lines of docs/reference/gateway-proxies.md: in front of a gateway, and asking one."""
 import asyncio
 import contextlib
 import re
@@ -15,7 +15,7 @@ from gateway.servers import Server, envoy_program, nginx_program, traefik_progra
 from gateways import GuardedGatewayTest
 from issuer import Signer
 
-PAGE = HERE.parents[1] / "docs/operate/gateway-proxies.md"
+PAGE = HERE.parents[1] / "docs/reference/gateway-proxies.md"
 CALLER, SHOP = "127.0.0.9", "https://shop.example"
 FORGED = {"Sluice-Principal": "User:boss", "Sluice_Principal": "User:boss", "X-Forwarded-For": "192.0.2.7", "X-Forwarded-Proto": "http",
           "X-Forwarded-Method": "GET"}
