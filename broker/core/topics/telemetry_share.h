@@ -1,5 +1,5 @@
 // The rules that keep the topics of logs, spans and metrics within a budget, which is a part of the smallest disk.
-// docs/operate/telemetry-space.md explains them to operators. Pure.
+// docs/operate/telemetry.md explains them to operators. Pure.
 //
 // Each partition has a share of the budget, and its `retention.bytes` is two thirds of that. The last third is for
 // indexes, for the segment beyond the retention, and for files that wait for a checkpoint.

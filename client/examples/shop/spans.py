@@ -1,7 +1,7 @@
 """Spans and log lines for the shop's Python programs.
 
 Debian 12 has no SDK of OpenTelemetry for Python, so this file posts each span itself. A real service takes the SDK, which
-reads the same variables and sends in the background: see docs/develop/opentelemetry.md.
+reads the same variables and sends in the background: see docs/develop/telemetry.md.
 """
 import json
 import os

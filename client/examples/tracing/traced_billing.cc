@@ -4,7 +4,7 @@
 //   sluice service run billing --traces --logs -- traced_billing [BROKER]
 //
 // Each span gets its parent by hand. The SDK's current span belongs to a thread, so it is wrong in callbacks and batches.
-// docs/develop/opentelemetry.md has the packages and the command to build it.
+// docs/develop/telemetry.md has the packages and the command to build it.
 #include <opentelemetry/exporters/otlp/otlp_environment.h>
 #include <opentelemetry/exporters/otlp/otlp_grpc_exporter_factory.h>
 #include <opentelemetry/exporters/otlp/otlp_http_exporter_factory.h>

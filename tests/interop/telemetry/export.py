@@ -1,4 +1,4 @@
-"""OpenTelemetry's collector reads the topics with the settings of docs/operate/collector.md, and sends everything on."""
+"""OpenTelemetry's collector reads the topics with the settings of docs/operate/telemetry.md, and sends everything on."""
 import base64
 import gzip
 import http.server
@@ -12,7 +12,7 @@ from gateways import GuardedGatewayTest
 from telemetry.programs import collector_program, java_folder, js_folder, python_programs
 from telemetry.site import TelemetryTest, block_of
 
-PAGE = "operate/collector.md"
+PAGE = "operate/telemetry.md"
 FIELDS = {"traces": ("Spans", "spans"), "logs": ("Logs", "logRecords"), "metrics": ("Metrics", "metrics")}
 
 

@@ -1,4 +1,4 @@
-"""A broker and a gateway on their default ports, and services that start with the lines of docs/develop/opentelemetry.md."""
+"""A broker and a gateway on their default ports, and services that start with the lines of docs/develop/telemetry.md."""
 import contextlib
 import http.client
 import os
@@ -20,7 +20,7 @@ PATIENCE_S = 180  # Java's agent needs many CPU seconds to start
 SOON = {"OTEL_BSP_SCHEDULE_DELAY": "100", "OTEL_BLRP_SCHEDULE_DELAY": "100"}
 
 
-def block_of(heading, kind="sh", page="develop/opentelemetry.md"):
+def block_of(heading, kind="sh", page="develop/telemetry.md"):
     return re.search(rf"## {re.escape(heading)}\n.*?```{kind}\n(.*?)```", (DOCS / page).read_text(), re.DOTALL)[1]
 
 

@@ -1,4 +1,4 @@
-// OpenTelemetry's collector with only the parts that docs/operate/collector.md uses.
+// OpenTelemetry's collector with only the parts that docs/operate/telemetry.md uses.
 package main
 
 import (
