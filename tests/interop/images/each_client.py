@@ -64,3 +64,18 @@ class QuickGuarded(EachClient, GuardedSite):
         self.assertTrue(tool.pull(IMAGE) == payload)
         with self.assertRaisesRegex(tools.Failed, "403" if kind is tools.Containerd else "--push"):
             tool.push("shop/orders:1.6.0", b"another")
+
+
+class Public(EachClient, GuardedSite):
+    def open(self) -> None:
+        self.local("auth allow ANONYMOUS --pull shop/orders")
+        super().open()
+
+    def check(self, kind: type[tools.Tool]) -> None:
+        """A public repository changes the challenge for all clients."""
+        payload = os.urandom(1000)
+        with kind(self.scratch, self.address, self.ca) as tool:
+            tool.login(self.user_name, self.secret)
+            tool.push(IMAGE, payload)
+        with kind(self.scratch, self.address, self.ca) as tool:
+            self.assertTrue(tool.pull(IMAGE) == payload)
