@@ -44,7 +44,7 @@ std::vector<ClusterProblem> problems_of_sets(const Session& session, const Clien
     if (!survey) break;
     SetProblems all;
     for (const SetProblem& one : survey->problems)
-      if (one.code == gateway::kRouteFailing)
+      if (one.code == gateway::kRouteFailing || one.code == gateway::kOtlpRefused)
         found.push_back({"gateway_" + one.code, one.subject, "warning", one.text, one.advice});
       else
         all.push_back(one);

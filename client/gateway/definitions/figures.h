@@ -14,6 +14,8 @@ namespace sluice::gateway {
 
 inline constexpr std::int64_t kFiguresEveryMs = 5'000, kUnansweredAfterMs = 5'000;
 inline constexpr const char* kRouteFailing = "route_failing";
+/// `sluice status` shows this problem of a gateway as a warning, because evidence is lost.
+inline constexpr char kOtlpRefused[] = "otlp_refused";
 
 struct Problem {
   std::string code = {};

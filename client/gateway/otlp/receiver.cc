@@ -41,7 +41,7 @@ void Receiver::resume_calls() {
 }
 
 void Receiver::report_refusal(const std::string& last_error) {
-  refusing_.raise({"otlp_refused", "the gateway has refused lines or spans within the last 5 minutes: " + last_error,
+  refusing_.raise({kOtlpRefused, "the gateway has refused lines or spans within the last 5 minutes: " + last_error,
                    "Remove that cause, because exporters drop what is refused. `sluice gateway status` has the counts",
                    false});
   refusing_ends_.set(kProblemLasts);
