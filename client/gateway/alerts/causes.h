@@ -60,7 +60,9 @@ inline constexpr std::array kCauses = {
     Cause{"certificate_expired", "certificate_expires", true},
     Cause{"gateway_certificate_expired", "gateway_certificate_expires"},
     Cause{"gateway_missing_right", "clients_denied"},
-    Cause{"telemetry_budget_used_up", "gateway_otlp_topic_limit"},
+    Cause{"telemetry_budget_used_up", "gateway_otlp_topic_limit gateway_otlp_refused logs_refused"},
+    Cause{"gateway_otlp_topic_limit", "gateway_otlp_refused"},
+    Cause{"gateway_otlp_topic_name", "gateway_otlp_refused"},
 };
 
 }  // namespace sluice::gateway::alerts
