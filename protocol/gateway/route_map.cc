@@ -25,20 +25,24 @@ bool RouteClaim::collides_with(const RouteClaim& other) const {
 
 bool RouteClaim::is_wider_than(const RouteClaim& other) const {
   return !has_error && !other.allow.empty() &&
-         (allow.empty() || !std::ranges::includes(other.allow, allow) || !std::ranges::includes(scopes, other.scopes));
+         (allow.empty() || (!other.key.empty() && key != other.key) || !std::ranges::includes(other.allow, allow) ||
+          !std::ranges::includes(scopes, other.scopes));
 }
 
 std::uint64_t RouteClaim::take_over_flags(std::uint64_t present) const {
-  std::string text = fmt::format("{}{}\n{}", place.host, place.path, target);
+  std::string text = fmt::format("{}{}\n{}\n{}", place.host, place.path, target, key);
   for (const auto* const list : {&place.methods, &allow, &scopes})
     for (const std::string& item : *list) text.append("\n").append(item);
   return (std::uint64_t{1} << 40) | (std::uint64_t{crc32c(as_bytes(text))} << 1) | (~present & 1);
 }
 
 RouteClaimPtr claim_of(const Route& route) {
-  RouteClaim claim{claimed_place(route), false,
+  RouteClaim claim{claimed_place(route),
+                   false,
                    fmt::format("{} {} {} {}", lower_cased(route.service), route.request, route.publish, route.stream),
-                   route.allow, route.scopes};
+                   route.allow,
+                   route.scopes,
+                   route.key};
   std::ranges::sort(claim.allow);
   std::ranges::sort(claim.scopes);
   return std::make_shared<const RouteClaim>(std::move(claim));

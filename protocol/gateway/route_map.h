@@ -16,9 +16,10 @@ struct RouteClaim {
   bool has_error = false;  ///< it then blocks its path for all methods
   std::string target = {};
   std::vector<std::string> allow = {}, scopes = {};
+  std::string key = {};  ///< it may confine each caller to its own records
 
   bool collides_with(const RouteClaim& other) const;
-  /// Whether it admits callers that the other route refuses.
+  /// Whether it admits callers that the other route refuses, or confines to a key.
   bool is_wider_than(const RouteClaim& other) const;
   /// The same, and both have one target.
   bool opens(const RouteClaim& other) const { return target == other.target && is_wider_than(other); }

@@ -27,6 +27,12 @@ Flag take_over_flag(bool& into) {
   return {"--take-over", "", "let it take calls of another owner's route, or hide a closed one", &into};
 }
 
+void note_left_place(const GatewaySet& set, const StoredRoutes& routes, const std::string& name,
+                     const gateway::RouteClaimPtr& claim) {
+  for (const std::string& doubt : doubts_about_left_places(claims_of(routes), {{name, claim}}))
+    set.session.note("warning: " + visible(doubt));
+}
+
 int store_route(const GatewaySet& set, const GatewayRouteOptions& given, const StoredRoutes& routes,
                 const StoredRoute& old) {
   const auto route = given.flags.applied_to(*old.value);
@@ -52,6 +58,7 @@ int store_route(const GatewaySet& set, const GatewayRouteOptions& given, const S
   if (!revision) return complain_of_config(set.session, attempt, revision.error());
   for (const std::string& doubt : doubts_about(given.name, *route, routes))
     set.session.note("warning: " + visible(doubt));
+  note_left_place(set, routes, given.name, gateway::claim_of(*route));
   note_obstacles(set, *route);
   return report_gateway_change(set, given, "route", old.entry.revision == 0 ? "added" : "changed", *revision);
 }
@@ -87,6 +94,7 @@ int remove_gateway_route(const GatewaySet& set, const GatewayOptions& given) {
   if (!routes) return set.session.complain("cannot read the routes", routes.error());
   if (!routes->contains(given.name)) return complain_of_missing(set, "route", given.name);
   const StoredRoute& old = routes->at(given.name);
+  note_left_place(set, *routes, given.name, nullptr);
   if (!set.session.may_destroy(given.yes,
                                fmt::format("Remove the route '{}' ({})?", visible(given.name), route_place_text(old))))
     return kFailed;

@@ -45,6 +45,11 @@ void add_lost_guards(const std::string& name, const gateway::Route& route, const
   const gateway::RouteMap map(claims);
   const auto compare = [&](const auto& wide, const auto& closed) {
     const gateway::Place &place = wide.second->place, &guarded = closed.second->place;
+    if (into.size() < kMostDoubts && wide.second->opens(*closed.second) &&
+        (wide.first == name ? route : *all.at(wide.first).value).strip)
+      return into.push_back(fmt::format(
+          "with --strip, the route '{}' reaches all paths of its target, also those of the closed route '{}'",
+          wide.first, closed.first));
     if (!wide.second->is_wider_than(*closed.second) || !takes_calls_of(place, guarded)) return;
     const std::string& path = place.path.size() > guarded.path.size() ? place.path : guarded.path;
     if (into.size() < kMostDoubts && std::ranges::count(map.serving(place.host, path), &wide) != 0)
@@ -83,6 +88,30 @@ std::vector<std::string> doubts_about(const std::string& name, const gateway::Ro
   for (const std::string& method : route.place.methods)
     if (std::ranges::count(kUsualMethods, method) == 0) doubts.push_back(method + " is no usual method");
   add_lost_guards(name, route, all, doubts);
+  return doubts;
+}
+
+std::vector<std::string> doubts_about_left_places(const gateway::RouteClaims& before,
+                                                  const gateway::RouteClaims& changes) {
+  gateway::RouteClaims after = changes;
+  after.insert(before.begin(), before.end());
+  const gateway::RouteMap map(after);
+  std::vector<std::string> doubts;
+  for (const auto& [name, claim] : changes) {
+    const gateway::RouteClaimPtr old = before.contains(name) ? before.at(name) : nullptr;
+    if (!old || (claim && claim->place == old->place)) continue;
+    for (const auto* const heir : map.serving(old->place.host, old->place.path)) {
+      const auto &methods = heir->second->place.methods, &left = old->place.methods;
+      const bool is_sharer =
+          same_word(heir->second->place.path, old->place.path) && heir->second->place.host == old->place.host;
+      const bool gets_calls =
+          methods.empty() || (left.empty() ? !is_sharer : std::ranges::find_first_of(methods, left) != methods.end());
+      if (heir->first != name && gets_calls && heir->second->opens(*old))
+        doubts.push_back(fmt::format(
+            "the closed route '{}' leaves {}{} to the route '{}', which admits more callers to the same target", name,
+            old->place.host, old->place.path, heir->first));
+    }
+  }
   return doubts;
 }
 

@@ -188,6 +188,16 @@ class OneOwner(GatewayVerbs, GatewayTest):
         self.assertIn("'site' takes calls", self.verb("route add later /later --service shop --allow Role:ops").err)
         self.gateway().await_problem("hidden_route")
 
+    def test_other_ways_past_a_closed_route_are_named(self):
+        site = f"routes:\n  site: {public('/', service='shop')}\n"
+        self.run_file("apply", site + "  office: {path: /admin, service: shop, allow: u}", 0)
+        self.assertIn("leaves /admin to the route 'site'", self.run_file("diff", site, DIFFERS))
+        self.assertIn("with --strip", self.verb("route add x /x --service shop --public --strip --take-over").err)
+        for words in ("set office --host shop.example", "remove office --yes"):
+            self.assertIn("/admin to the route 'site'", self.verb(f"route {words}").err)
+        self.verb("route add mine /mine --stream t --allow Role:buyer --key {sub} --take-over")
+        self.fails("route add all /mine --stream t --allow Role:buyer --host shop.example", "closed route 'mine'")
+
     def test_one_of_simultaneous_routes_gets_the_path(self):
         def add(nth):
             return self.platform().ask("PUT", f"/v1/kv/sluice-gateway/route/a{nth}?cas=0", public("/a", check=True)).status

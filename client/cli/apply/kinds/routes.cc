@@ -74,6 +74,8 @@ void check_places(Plan& plan, const StoredRoutes& routes, const Names& changed) 
 /// The broker refuses these too, but `diff` may not ask it. `before` has the set as it is stored.
 void check_overlaps(Plan& plan, const gateway::RouteClaims& before, const gateway::RouteClaims& changes) {
   using Way = gateway::Overlap::Kind;
+  for (const std::string& doubt : doubts_about_left_places(before, changes))
+    if (plan.findings.warnings.size() < Findings::kMostMistakes) plan.findings.warnings.push_back({{}, doubt});
   if (plan.options.take_over) return;
   gateway::find_overlaps(before, changes, [&](const gateway::Overlap& overlap) {
     const std::string id = id_of(kRoute, overlap.route.first),
