@@ -26,6 +26,9 @@ inline constexpr std::string_view kStallsOfAGroup =
 inline constexpr std::string_view kStallsOfAQueue =
     "queue_no_workers queue_stuck queue_failing queue_paused queue_dead";
 
+/// These outlast the repair of their cause. They are news only if their text changes.
+inline constexpr std::string_view kLingering = "clients_denied gateway_no_space";
+
 /// These need no figures of other nodes, so a list with gaps has them, too.
 inline constexpr std::string_view kKnownToEachNode =
     "groups_without_leader nodes_down node_replaced zones_broken zones_alike zones_unequal partitions_nearly_used_up";
@@ -51,12 +54,12 @@ inline constexpr std::array kCauses = {
     Cause{"group_stuck", "group_without_members group_member_gone lag_grows", true},
     Cause{"group_without_members", "group_member_gone lag_grows", true},
     Cause{"instance_unreachable", "mesh_off", true},
-    Cause{"disk_full", "logs_refused"},
+    Cause{"disk_full", "logs_refused gateway_no_space"},
     Cause{"logs_refused", "clients_denied"},
     Cause{"queue_failing", "queue_dead queue_blocked", true},
     Cause{"queue_stuck", "queue_long_running queue_retention", true},
     Cause{"queue_no_workers", "queue_stuck queue_retention", true},
-    Cause{"gateway_no_certificate", "gateway_route_failing"},
+    Cause{"bucket_nearly_full", "gateway_no_space"},
     Cause{"certificate_expired", "certificate_expires", true},
     Cause{"gateway_certificate_expired", "gateway_certificate_expires"},
     Cause{"gateway_missing_right", "clients_denied"},

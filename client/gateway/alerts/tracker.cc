@@ -78,7 +78,9 @@ void Tracker::take(const BrokerAnswer& answer, const std::list<Problem>& of_gate
     if (!entry.alert.about.empty()) by_culprit_[entry.alert.about].push_back(key);
   age(answer);
   for (auto& [key, entry] : entries_) {
-    if (entry.alert.code == "clients_denied" && has_cause(entry.alert, false)) entry.explained_text = entry.alert.text;
+    if (lists_code(kLingering, entry.alert.code) && has_cause(entry.alert, false))
+      entry.explained_text = entry.alert.text;
+    if (has_settled_alone(entry, wall)) entry.stands_alone = true;
     if (entry.explained_text == entry.alert.text || !may_open(entry, now)) continue;
     entry.is_open = true;
     entry.stands_alone = is_partial(entry.alert) && std::ranges::all_of(kin_of(entry), is_partial, &Entry::alert);
@@ -116,12 +118,14 @@ void Tracker::see_broker(const BrokerAnswer& answer, SteadyTime now) {
 }
 
 /// `broker_away` and `no_space` only echo the broker's state, and so does a route that fails for want of space.
+/// Only the registry knows that a push was too large for its bucket.
 void Tracker::see_gateways(const std::list<Problem>& problems) {
   std::set<std::string_view> without_space;
   for (const Problem& problem : problems)
     if (problem.code == "no_space" && !problem.about.empty()) without_space.insert(problem.about);
   for (const Problem& problem : problems)
-    if (problem.code != "broker_away" && problem.code != "no_space" && !without_space.contains(problem.about))
+    if (problem.about == kRegistryRoute ||
+        (problem.code != "broker_away" && problem.code != "no_space" && !without_space.contains(problem.about)))
       see(alert_of_gateway(problem));
 }
 
@@ -171,6 +175,18 @@ void Tracker::age(const BrokerAnswer& answer) {
   });
 }
 
+/// One route may fail for days while its service works. Problems that begin much later have another cause.
+bool Tracker::has_settled_alone(const Entry& entry, WallTime wall) const {
+  const Alert& alert = entry.alert;
+  if (!entry.is_open || entry.stands_alone || alert.code != "gateway_route_failing" ||
+      wall - alert.started < std::chrono::minutes(3) || !kin_of(entry).empty())
+    return false;
+  for (std::string_view codes : {kStallsOfAGroup, kStallsOfAQueue})
+    while (!codes.empty())
+      if (entries_.contains({std::string(web::take_item(codes, ' ')), alert.about})) return false;
+  return true;
+}
+
 bool Tracker::may_open(const Entry& entry, SteadyTime now) const {
   const Alert& alert = entry.alert;
   if (entry.is_open || !entry.is_seen || entry.sightings < kRoundsToOpen || has_cause(alert, true)) return false;
@@ -192,8 +208,8 @@ std::vector<const Tracker::Entry*> Tracker::entries_about(const std::string& cul
 std::vector<const Tracker::Entry*> Tracker::kin_of(const Entry& entry) const {
   std::vector<const Entry*> kin = entries_about(entry.alert.about);
   std::erase_if(kin, [&](const Entry* other) {
-    return other == &entry || (other->stands_alone && !is_partial(entry.alert)) ||
-           (entry.stands_alone && !is_partial(other->alert));
+    return other == &entry ||
+           ((other->stands_alone || entry.stands_alone) && !(is_partial(entry.alert) && is_partial(other->alert)));
   });
   return kin;
 }
@@ -201,7 +217,7 @@ std::vector<const Tracker::Entry*> Tracker::kin_of(const Entry& entry) const {
 bool Tracker::has_cause(const Alert& effect, bool counts_fading) const {
   if (lists_code(kStallsOfAGroup, effect.code) || lists_code(kStallsOfAQueue, effect.code))
     for (const Entry* const outage : entries_about(effect.subject))
-      if (counts_fading || outage->is_seen) return true;
+      if ((counts_fading || outage->is_seen) && (!outage->stands_alone || is_partial(outage->alert))) return true;
   for (const Cause& cause : kCauses) {
     if (cause.code == kLeaderless && answered_ - led_or_down_ > kLongestElection) continue;
     auto at = entries_.lower_bound({std::string(cause.code), cause.needs_same_subject ? effect.subject : ""});

@@ -43,15 +43,15 @@ class Tracker {
     bool is_open = false;
     bool stands_alone = false;  ///< a partial outage must not hide a later whole one
     int sightings = 0, absences = 0;
-    Nanos unknown_for{0};  ///< after restore(), its absence means nothing for so long
-    /// Denials outlast the grant of their right by minutes. They are news only if their text has other users.
-    std::optional<std::string> explained_text;
+    Nanos unknown_for{0};                       ///< after restore(), its absence means nothing for so long
+    std::optional<std::string> explained_text;  ///< see kLingering
   };
 
   void see_broker(const BrokerAnswer& answer, SteadyTime now);
   void see_gateways(const std::list<Problem>& problems);
   void see(Alert alert, bool is_planned = false);
   void age(const BrokerAnswer& answer);
+  bool has_settled_alone(const Entry& entry, WallTime wall) const;
   bool may_open(const Entry& entry, SteadyTime now) const;
   std::vector<const Entry*> entries_about(const std::string& culprit) const;
   /// The other outages of its culprit.

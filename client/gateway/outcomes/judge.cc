@@ -51,7 +51,8 @@ Judge::Finding Judge::finding(Kind kind, SteadyTime now) const {
   const bool has_recovered = good_in_a_row_ > 0 && calm_for >= (good_in_a_row_ >= 10 ? 3s : 30s);
   if (has_recovered || (100 * failed_ < kSoundPercent * calls_ && failed_in_a_row_ == 0))
     return missed_in_a_row_ == 0 ? Finding::sound : Finding::undecided;
-  const bool are_many = failed_in_a_row_ >= kLeastFailuresInARow || failed_ >= kLeastFailures;
+  const bool are_many = failed_ >= kLeastFailures ||
+                        (failed_in_a_row_ >= kLeastFailuresInARow && last_failure_ - first_failure_ >= kLeastFault);
   const bool is_present = good_in_a_row_ == 0 || calm_for < 1s;
   return are_many && is_present && 100 * failed_ >= kFailingPercent * calls_ && now - first_failure_ >= kLeastFault
              ? Finding::failing

@@ -48,8 +48,11 @@ void Outcomes::review() {
 Evidence Outcomes::collect() {
   if (board_)
     for (const auto& [key, row] : board_->rows())
-      if (const auto [found, is_new] = cases_.try_emplace(key, context_.problems); is_new)
+      if (const auto [found, is_new] = cases_.try_emplace(key, context_.problems); is_new) {
         found->second.verdict = decode_verdict(row).value_or(Verdict());
+        // Only a part of the calls may have failed, so the first success proves little.
+        if (key.starts_with(kRouteCase)) found->second.judge.take({.failed = 1}, context_.clock.steady());
+      }
   Evidence own{context_.run};
   const auto add = [&](const std::string& key, const Results& results) {
     if (take(key, results)) own.results[key] = results;

@@ -59,7 +59,8 @@ void Upkeep::report(const Error& error) {
   has_met_damage_ = is_damage(error);
   if (error.code == ErrorCode::no_space)
     failed_call_.raise({"no_space", "the registry has refused a push: " + error.message,
-                        "`sluice bucket describe oci` shows the space, and `sluice image prune` removes old images"});
+                        "`sluice bucket describe oci` shows the space, and `sluice image prune` removes old images",
+                        true, kRegistryRoute});
   else if (error.code == ErrorCode::unauthorized)
     failed_call_.raise("the registry fails calls", asking_for(kBucketRight, error));
   else

@@ -59,7 +59,8 @@ void CallSorter::take(const Call& call, SteadyTime now) {
   } else if (call.status == 499) {
     if (call.waited >= std::max(kLeastHang, kTimesTheUsualWait * usual_wait_))
       take_failure(std::string(refusals::kTimedOut.reason));
-  } else if (call.status >= 500 && call.reason != refusals::kBadRoute.reason) {
+  } else if (call.status >= 500 && call.reason != refusals::kBadRoute.reason &&
+             call.reason != refusals::kNoCertificate.reason) {  // these two have problems of their own
     if (call.reason != refusals::kBadAnswer.reason || !is_provoked(call, now)) take_failure(std::string(call.reason));
   }
 }

@@ -149,6 +149,18 @@ TEST_F(Alerts, TheDenialsOfAGatewayAreNoNewsAfterItHasGotItsRight) {
   EXPECT_EQ(rounds(1, {{"clients_denied", "", "notice", "front and 1 more"}}), "1a +clients_denied/;");
 }
 
+TEST_F(Alerts, ARouteThatHasFailedForLongHidesNoLaterProblem) {
+  start().own = {failing_route()};
+  rounds(20);
+  EXPECT_EQ(rounds(9, {stuck_group()}), "2a +group_stuck/billing;");
+  EXPECT_EQ(rounds(9, {{"service_without_instances", "billing"}}), "2a +service_without_instances/billing;");
+}
+
+TEST_F(Alerts, ARefusedPushIsOne) {
+  start().own = {{"no_space", "push", "", true, kRegistryRoute}, {"no_space", "log"}};
+  EXPECT_EQ(rounds(9), "2a +gateway_no_space/push;");
+}
+
 TEST_F(Alerts, AGroupHasTwoMinutesToFormAgainAfterAnOutage) {
   Watcher& one = start({"broker_unreachable"});
   one.sees_broker = false;

@@ -61,6 +61,8 @@ TEST_F(RouteOutcomes, OneBrokenInstanceOfThreeIsAFault) {
 }
 
 TEST_F(RouteOutcomes, ARestartAndAFewErrorsAreNone) {
+  fails_after(600, {{502}, {502}, {502}}, 600);
+  fails_after(1, {{200}});
   fails_after(8, std::vector<Sent>(100, {503, "/", "unavailable"}));
   fails_after(60, {{200}}, 60);
   for (int nth = 0; nth < 100; ++nth) {

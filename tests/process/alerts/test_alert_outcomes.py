@@ -33,13 +33,13 @@ class OutcomeTest(AlertSetUp, GatewayTest):
 
 
 class FailingRoute(OutcomeTest):
-    def test_one_failure_at_each_of_three_gateways_alerts_until_a_call_succeeds(self):
+    def test_two_failures_at_each_of_three_gateways_alert_until_calls_succeed(self):
         service = self.service()
         service.says("/shop", status_line(500))
         self.route("shop", service="orders")
         watcher, others = self.watcher(), [self.gateway(), self.gateway()]
         wait_until(lambda: len({one["value"] for one in self.records("sluice-gateway.problems")}) == 4, "three judges and the alerts have started")
-        self.assertEqual([one.get("/shop").status for one in (watcher, *others)], [500] * 3)
+        self.assertEqual([one.get("/shop").status for one in (watcher, *others) * 2], [500] * 6)
         alert = self.hook.await_alert("firing", "gateway_route_failing", "orders")
         self.assertEqual(alert["text"], "the route 'shop' fails: calls of the service 'orders' get the status 500")
         wait_until(lambda: b"WARNING  the route 'shop' fails" in self.run_cli("status", "--broker", str(self.node.data)).out, "the status has it")
@@ -48,7 +48,7 @@ class FailingRoute(OutcomeTest):
         watcher = self.restart(watcher, "route_failing")
         self.assertEqual(watcher.metric('problem{code="route_failing",subject="orders",severity="error"}'), 1)
         service.scripts.clear()
-        self.assertEqual(watcher.get("/shop").status, 200)
+        self.assertEqual({watcher.get("/shop").status for _ in range(10)}, {200})
         self.ends_once(alert)
 
 
