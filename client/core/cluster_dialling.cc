@@ -199,7 +199,7 @@ void Cluster::reached(Link& link, std::unique_ptr<broker::Stream> stream) {
     if (secure) return greet(link, std::move(*secure));
     const base::Error& why = secure.error();
     if (why.code == Errc::config || why.code == Errc::unsupported) return attempt_refused(link, to_public(why));
-    address_failed(link, not_connected(why.message));
+    address_failed(link, caused_by(to_public(why), ErrorCode::not_connected, true));
   };
   link.attempt->connecting.push_back(
       runtime_.secure(*link.entry->tls(), std::move(stream), link.host, std::move(done)));

@@ -57,7 +57,7 @@ void Presence::register_instance() {
   if (!context_.options.seat.empty()) instance.meta[kSeatMeta] = context_.options.seat;
   const auto try_again = [this](const Error& why) {
     problem_.raise("the gateway can't register as the service " + context_.options.names.set,
-                   asking_for(context_.options.names.right(), why));
+                   why.with_grant(context_.options.names.right()));
     next_try_.set(kAskAgainAfter);
   };
   instance.on_end = context_.on_loop(life_, try_again);

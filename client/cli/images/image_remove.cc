@@ -33,8 +33,8 @@ Result<RunningTags> tags_to_spare(const Client& client, const RemovalFlags& give
   if (given.even_running) return tags;
   const auto running = running_versions(client, repository);
   if (!running)
-    return Error{running.error().code,
-                 "the running versions are unknown, and --even-running is not given: " + running.error().message};
+    return running.error().with_message("the running versions are unknown, and --even-running is not given: " +
+                                        running.error().message);
   for (const auto& [version, count] : *running) tags.insert(version);
   return tags;
 }

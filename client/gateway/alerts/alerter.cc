@@ -73,7 +73,7 @@ class WiredAlerter final : public Alerter {
         if (cluster) tracker_.set_cluster_id(cluster->cluster_id);
       }));
     client_->admin().problems(kAnswerLimit).then(context_.on_loop(life_, [this](const BrokerAnswer& answer) {
-      answer ? take(answer) : take(asking_for(context_.options.names.right(), answer.error()));
+      answer ? take(answer) : take(answer.error().with_grant(context_.options.names.right()));
     }));
   }
 

@@ -18,7 +18,7 @@ FollowedKeys::FollowedKeys(const Context& context, std::string what, std::vector
 
 void FollowedKeys::look_for_refusal() {
   const std::optional<Error> refusal = follower_.failure();
-  refusal ? problem_.raise("the gateway can't read " + what_, asking_for(right_, *refusal)) : problem_.clear();
+  refusal ? problem_.raise("the gateway can't read " + what_, refusal->with_grant(right_)) : problem_.clear();
 }
 
 void FollowedKeys::take(sluice_config::KeyChanges told) {

@@ -56,7 +56,7 @@ void OwnTopic::create() {
 void OwnTopic::on_created(const Result<TopicInfo>& made) {
   if (!made && made.error().code != ErrorCode::topic_exists) {
     problem_.raise("the gateway can't create the topic " + spec_.name,
-                   asking_for(context_.options.names.right(), made.error()));
+                   made.error().with_grant(context_.options.names.right()));
     return next_try_.set(is_outage(made.error()) ? std::chrono::seconds(1) : kAskAgainAfter);
   }
   if (!made) complete_settings();
@@ -84,7 +84,7 @@ void OwnTopic::on_failure(const Error& why) {
   const bool may_be_gone = why.code == ErrorCode::unknown_topic || why.code == ErrorCode::unknown_topic_id ||
                            why.code == ErrorCode::offset_out_of_range;
   if (!may_be_gone)
-    problem_.raise("the gateway can't use the topic " + spec_.name, asking_for(context_.options.names.right(), why));
+    problem_.raise("the gateway can't use the topic " + spec_.name, why.with_grant(context_.options.names.right()));
   if (state_ != State::there || (!may_be_gone && (reader_ || !take_))) return;
   state_ = State::missing;
   next_try_.set(may_be_gone ? Millis(200) : kAskAgainAfter);

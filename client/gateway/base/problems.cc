@@ -32,8 +32,6 @@ void ProblemSlot::remove() {
   ++problems_.changes;
 }
 
-Error asking_for(std::string_view flags, Error error) { return error.with_grant(flags); }
-
 bool is_outage(const Error& error) {
   switch (error.code) {
     case ErrorCode::not_connected:

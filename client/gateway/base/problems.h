@@ -41,8 +41,6 @@ class ProblemSlot {
   std::optional<std::list<Problem>::iterator> place_;
 };
 
-/// The broker's command grants only the operation that it has denied. This puts the flags there that the gateway needs.
-Error asking_for(std::string_view flags, Error error);
 /// Whether the error only says that the broker is away or busy.
 bool is_outage(const Error& error);
 

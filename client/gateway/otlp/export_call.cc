@@ -250,7 +250,7 @@ void ExportCall::on_delivery(const Delivery& delivery) {
       const std::string why = fmt::format("The topic's settings refuse a record: {}.", failure.example.message);
       for (const RecordPlan* plan : failure.records) rejections_.add(plan->items, why);
     } else {
-      receiver_.cannot_publish_.raise("the gateway can't store telemetry", asking_for(kGatewaysRight, failure.example));
+      receiver_.cannot_publish_.raise("the gateway can't store telemetry", failure.example.with_grant(kGatewaysRight));
       return refuse(kNotStored, failure.example.message);
     }
   }

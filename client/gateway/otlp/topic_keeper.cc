@@ -80,7 +80,7 @@ void TopicKeeper::note_failure(const std::string& topic, const Error& why, std::
   if (collides)
     return problem_.raise({"otlp_topic_name", text, "Upgrade the broker, or give the service another name", false});
   if (!is_at_limit)
-    return problem_.raise("the gateway can't create the topic " + topic, asking_for(kGatewaysRight, why));
+    return problem_.raise("the gateway can't create the topic " + topic, why.with_grant(kGatewaysRight));
   problem_.raise(
       {"otlp_topic_limit", text, fmt::format("Delete the topics of former services, or {}", other_remedy), false});
 }

@@ -58,7 +58,7 @@ Failure failure_of(const Error& error) {
     case ErrorCode::limit_reached: return problem({429, "TOOMANYREQUESTS", "limit_reached"}, error.message);
     case ErrorCode::unauthorized:
       return problem({403, "DENIED", refusals::kMissingRight.reason},
-                     "The gateway itself may not use the bucket of images: " + asking_for(kBucketRight, error).message);
+                     "The gateway itself may not use the bucket of images: " + error.with_grant(kBucketRight).message);
     default: return problem({500, "UNKNOWN", "bucket_error"}, error.message);
   }
 }

@@ -24,7 +24,7 @@ void Upkeep::open() {
     if (is_open_)
       own_problem_.clear();
     else
-      own_problem_.raise("the registry can't open the bucket oci", asking_for(kBucketRight, index.error()));
+      own_problem_.raise("the registry can't open the bucket oci", index.error().with_grant(kBucketRight));
     next_step_.set(is_open_ ? std::min(context_.options.registry.collect_every, kEarlyCollection) : kAskAgainAfter);
     end_start();
   }));
@@ -47,7 +47,7 @@ void Upkeep::on_collected(const Result<images::CollectedImages>& collected) {
   const Millis every = context_.options.registry.collect_every;
   next_step_.set(collected ? every : std::min(every, kEarlyCollection));
   if (!collected && collected.error().code != ErrorCode::unknown_topic)
-    return own_problem_.raise("the registry can't collect garbage", asking_for(kBucketRight, collected.error()));
+    return own_problem_.raise("the registry can't collect garbage", collected.error().with_grant(kBucketRight));
   own_problem_.clear();
   ++collections_;
   if (collected && collected->bucket.freed_bytes > 0)
@@ -62,7 +62,7 @@ void Upkeep::report(const Error& error) {
                         "`sluice bucket describe oci` shows the space, and `sluice image prune` removes old images",
                         true, kRegistryRoute});
   else if (error.code == ErrorCode::unauthorized)
-    failed_call_.raise("the registry fails calls", asking_for(kBucketRight, error));
+    failed_call_.raise("the registry fails calls", error.with_grant(kBucketRight));
   else
     failed_call_.raise({std::string(error_name(error.code)), "the registry fails calls: " + error.message,
                         "Check `sluice status` and `sluice bucket describe oci`. The access log names the repository"});

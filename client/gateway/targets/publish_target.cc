@@ -80,7 +80,7 @@ class Publishing final : public HeldBody {
     }
     const Refusal refusal = refusal_of_publish(stored.error().code);
     if (refusal.status >= 500)
-      target_.problem.raise(target_.what, asking_for("--produce " + visit_.route->given.publish, stored.error()));
+      target_.problem.raise(target_.what, stored.error().with_grant("--produce " + visit_.route->given.publish));
     visit_.has_reached_target = false;
     visit_.refuse(refusal, stored.error().message);
   }
