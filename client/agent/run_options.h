@@ -23,6 +23,7 @@ struct RunOptions {
   std::optional<double> kill_after_s;
   bool logs = false, traces = false, verbose = false;
   std::optional<std::string> backlog, mesh;
+  std::vector<std::string> allowed_variables;  ///< settings may set them, although they are guarded
 
   bool follows() const { return !same_word(on_change, "nothing"); }
   bool restarts() const { return same_word(on_change, "restart"); }

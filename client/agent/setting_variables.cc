@@ -2,13 +2,53 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+#include <array>
 #include <cctype>
 #include <cstdlib>
 #include <functional>
 
+#include "client/agent/guarded_variables.h"
 #include "protocol/base/words.h"
 
 namespace sluice::agent {
+namespace {
+
+/// Returns the variable of our environment that has a login for another server, or nullptr.
+const char* inherited_login() {
+  constexpr std::array kLogins = {"OTEL_EXPORTER_OTLP_HEADERS",
+                                  "OTEL_EXPORTER_OTLP_TRACES_HEADERS",
+                                  "OTEL_EXPORTER_OTLP_LOGS_HEADERS",
+                                  "OTEL_EXPORTER_OTLP_METRICS_HEADERS",
+                                  "CONSUL_HTTP_TOKEN",
+                                  "CONSUL_HTTP_TOKEN_FILE",
+                                  "VAULT_TOKEN"};
+  for (const char* const name : kLogins)
+    if (std::getenv(name) != nullptr) return name;
+  return nullptr;
+}
+
+/// Sound programs get their proxies and endpoints from settings, so these pass unless they would expose a login.
+bool may_set_variable(const Notes& notes, const std::string& name, std::string_view value) {
+  const VariablePower power = power_of_variable(name, value);
+  if (power == VariablePower::none) return true;
+  const char* const login = inherited_login();
+  if (power != VariablePower::takes_over && login == nullptr) {
+    if (power == VariablePower::names_proxy)
+      notes.note(
+          fmt::format("warning: a setting gives {0}, so its author can read the program's calls in plaintext; "
+                      "--allow-variable {0} accepts that",
+                      name));
+    return true;
+  }
+  notes.note(
+      fmt::format("{0} is left out: the configuration can't set it without --allow-variable {0}, because {1}", name,
+                  power == VariablePower::takes_over ? std::string("it can load code or redirect the program")
+                                                     : fmt::format("it can send the login in {} elsewhere", login)));
+  return false;
+}
+
+}  // namespace
 
 LayerRank layer_rank(std::string_view key) {
   key.remove_prefix(key.find('/') + 1);
@@ -27,7 +67,8 @@ std::optional<std::string> variable_name(std::string_view setting) {
   return name;
 }
 
-std::map<std::string, std::string> variables_of(const Notes& notes, const std::vector<ConfigEntry>& entries) {
+std::map<std::string, std::string> variables_of(const Notes& notes, const std::vector<ConfigEntry>& entries,
+                                                const std::vector<std::string>& allowed) {
   std::multimap<LayerRank, const ConfigEntry*, std::greater<>> strongest_first;
   for (const ConfigEntry& entry : entries) strongest_first.emplace(layer_rank(entry.key), &entry);
   std::map<std::string, const ConfigEntry*> winners;
@@ -39,6 +80,9 @@ std::map<std::string, std::string> variables_of(const Notes& notes, const std::v
           fmt::format("'{}' is left out: a variable can't have its {}", visible(entry->name), name ? "value" : "name"));
       continue;
     }
+    if (std::ranges::none_of(allowed, [&](const std::string& one) { return variable_name(one) == name; }) &&
+        !may_set_variable(notes, *name, entry->value))
+      continue;
     const ConfigEntry* const winner = winners.emplace(*name, entry).first->second;
     variables.emplace(*name, winner->value);
     // Spring and .NET read variables in any letter case. So no spelling may keep the value of a weaker layer.
@@ -51,15 +95,9 @@ std::map<std::string, std::string> variables_of(const Notes& notes, const std::v
   return variables;
 }
 
-std::map<std::string, std::string> program_variables(const Notes& notes, const std::vector<ConfigEntry>& entries) {
-  std::map<std::string, std::string> variables = variables_of(notes, entries);
-  // Everybody who may change the configuration could run code in the program otherwise.
-  std::erase_if(variables, [&](const auto& variable) {
-    const bool loads_code =
-        variable.first == "LD_PRELOAD" || variable.first == "LD_AUDIT" || variable.first == "LD_LIBRARY_PATH";
-    if (loads_code) notes.note(variable.first + " is left out: the configuration can't set it");
-    return loads_code;
-  });
+std::map<std::string, std::string> program_variables(const Notes& notes, const std::vector<ConfigEntry>& entries,
+                                                     const std::vector<std::string>& allowed) {
+  std::map<std::string, std::string> variables = variables_of(notes, entries, allowed);
   for (const auto& [name, value] : variables) {
     const std::string capitals = variable_name(name).value_or(name);
     if (const char* const set = std::getenv(capitals.c_str());

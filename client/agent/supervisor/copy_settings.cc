@@ -21,7 +21,7 @@ void CopySettings::refresh() {
 const std::map<std::string, std::string>& CopySettings::hand_to(const ProgramCopy& copy) {
   refresh();
   handed_[copy.number()] = present_;
-  if (!variables_) variables_ = program_variables(context_.notes, *present_);
+  if (!variables_) variables_ = program_variables(context_.notes, *present_, context_.given.allowed_variables);
   return *variables_;
 }
 

@@ -99,7 +99,7 @@ int run_program(const Notes& notes, const RunOptions& given, const Config& confi
                 KeptRegistration& registration, ProgramTelemetry& telemetry, Agent* mesh) {
   SettingsWatch settings(config, given.splay());
   while (true) {
-    const auto variables = program_variables(notes, settings.take());
+    const auto variables = program_variables(notes, settings.take(), given.allowed_variables);
     auto additions = telemetry.additions(variables);
     if (mesh != nullptr) mesh->add_variables(additions.variables);
     const auto started = child.start(given.command, variables, given.kill_after(), nullptr, additions);

@@ -28,6 +28,7 @@ struct ConfigReadOptions {
   ConfigScope scope;
   std::optional<std::string> name;
   std::string output = "table";
+  std::vector<std::string> allowed_variables;
 };
 
 /// Connects, reads the configuration, and returns the status of `use(client, config)`.
@@ -67,9 +68,9 @@ ordered_json entry_json(const ConfigEntry& entry) {
   return json;
 }
 
-int print_variables(const Session& session, const std::vector<ConfigEntry>& entries) {
+int print_variables(const Session& session, const ConfigReadOptions& given, const std::vector<ConfigEntry>& entries) {
   std::string text;
-  for (const auto& [name, value] : agent::variables_of(session, entries))
+  for (const auto& [name, value] : agent::variables_of(session, entries, given.allowed_variables))
     text += name + "=" + (value.empty() ? "" : shell_word(value)) + "\n";
   return session.print(for_output(session, text));
 }
@@ -83,7 +84,7 @@ int print_settings(const Session& session, const ConfigReadOptions& given, const
       return session.print(for_output(session, entry->value) + (entry->value.ends_with('\n') ? "" : "\n"));
     entries = {*entry};
   }
-  if (given.output == "env") return print_variables(session, entries);
+  if (given.output == "env") return print_variables(session, given, entries);
   if (given.output == "json") {
     nlohmann::json values = nlohmann::json::object();
     for (const ConfigEntry& entry : entries) values[entry.name] = entry.value;
@@ -227,9 +228,13 @@ Command config_get_verb(Session& session) {
       "With a NAME it prints the value alone, and fails if there is none. json is {NAME: VALUE}; bytes that are not "
       "UTF-8 are replaced there.",
       "env prints DB_POOL=64 for db.pool, quoted for a shell where that is needed. Dots become _, dashes are removed, "
-      "and letters become capitals. A name such as http_proxy is also printed as it is."};
+      "and letters become capitals. A name such as http_proxy is also printed as it is. Variables that can load code, "
+      "such as PATH or NODE_OPTIONS, are left out."};
   verb.flags.push_back(known_as(
       "-o", {"--output,--format", "FORMAT", "table, json or env [table]", &given->output, {"table", "json", "env"}}));
+  verb.flags.push_back({"--allow-variable", "NAME",
+                        "env prints this variable, although it can load code; the flag may be repeated",
+                        &given->allowed_variables});
   verb.examples = {{"sluice config get db.pool --service orders", "one value"},
                    {"set -a; eval \"$(sluice config get --service orders --format env)\"; ./orders",
                     "start a program with its settings as variables"}};

@@ -59,7 +59,8 @@ std::optional<agent::RunOptions> RunFlags::options(const Session& session) const
                            .traces = traces,
                            .verbose = session.options.verbose,
                            .backlog = backlog,
-                           .mesh = mesh};
+                           .mesh = mesh,
+                           .allowed_variables = allowed_variables};
 }
 
 }  // namespace sluice::cli

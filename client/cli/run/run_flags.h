@@ -16,7 +16,7 @@ struct RunFlags {
   std::optional<double> kill_after_s;
   bool logs = false, traces = false;
   InstanceFlags instance;
-  std::vector<std::string> command;
+  std::vector<std::string> command, allowed_variables;
   // For copies:
   std::optional<std::string> instances, backlog, grace, scale_up_every, scale_down_every;
   std::optional<std::int64_t> per;
