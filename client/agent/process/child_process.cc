@@ -93,7 +93,7 @@ void ChildProcess::send(int signal) const {
 }
 
 void ChildProcess::kill_program() const {
-  if (keeper_ > 0) sigqueue(keeper_, SIGRTMIN, {});
+  if (keeper_ > 0) release_keeper(keeper_);
 }
 
 bool ChildProcess::finish() {

@@ -138,6 +138,23 @@ std::optional<int> await_program(pid_t owner, pid_t program, ProgramLease* lease
   return std::nullopt;
 }
 
+/// Returns the new descriptor of the pipe.
+int part_from_owner(int status_pipe) {
+  setpgid(0, 0);  // a SIGKILL for the owner's group must spare the keeper
+  // The owner's connections have to end with the owner.
+  const int report = dup2(status_pipe, 0);
+  closefrom(1);
+  return report;
+}
+
+/// Returns the status of a command that has ended. It stays a zombie, so no other group can get its number.
+std::optional<int> peek_at_end(pid_t command) {
+  siginfo_t end{};
+  if (waitid(P_PID, static_cast<id_t>(command), &end, WEXITED | WNOHANG | WNOWAIT) != 0 || end.si_pid == 0)
+    return std::nullopt;
+  return end.si_code == CLD_EXITED ? W_EXITCODE(end.si_status, 0) : end.si_status;
+}
+
 bool has_living_children() {
   while (true)
     if (const pid_t ended = waitpid(-1, nullptr, WNOHANG); ended <= 0) return ended == 0;
@@ -151,6 +168,8 @@ void stop_kept_processes(pid_t keeper) { sigqueue(keeper, KeeperRequests::stop_s
 
 void kill_kept_processes(pid_t keeper) { sigqueue(keeper, KeeperRequests::kill_signal(), {}); }
 
+void release_keeper(pid_t keeper) { sigqueue(keeper, SIGRTMIN, {}); }
+
 void become_keeper() {
   sigset_t all;
   sigfillset(&all);
@@ -163,10 +182,7 @@ void become_keeper() {
 void keep_program(pid_t owner, pid_t program, int status_pipe, std::chrono::milliseconds kill_after,
                   ProgramLease* lease) {
   const auto now = [] { return std::chrono::steady_clock::now(); };
-  setpgid(0, 0);  // a SIGKILL for the owner's group must spare the keeper
-  // The owner's connections have to end with the owner.
-  const int report = dup2(status_pipe, 0);
-  closefrom(1);
+  const int report = part_from_owner(status_pipe);
   KeeperRequests requests;
   if (const std::optional<int> status = await_program(owner, program, lease, requests)) {
     (void)!write(report, &*status, sizeof *status);
@@ -189,6 +205,26 @@ void keep_program(pid_t owner, pid_t program, int status_pipe, std::chrono::mill
   }
   for (const auto end = now() + kKillPatience; has_living_children() && now() < end; await_signal(&kKeeperTurn))
     signal_descendants(program, SIGKILL);
+}
+
+void keep_command(pid_t owner, pid_t command, int status_pipe) {
+  prctl(PR_SET_CHILD_SUBREAPER, 0);
+  const int report = part_from_owner(status_pipe);
+  const auto signal_group = [&](int number) { kill(getpgid(command) == command ? -command : command, number); };
+  KeeperRequests requests;
+  for (bool has_reported = false; getppid() == owner;) {
+    if (const auto status = peek_at_end(command); status && !std::exchange(has_reported, true))
+      (void)!write(report, &*status, sizeof *status);
+    const siginfo_t got = await_signal(nullptr);
+    if (got.si_pid == command) kill(owner, got.si_signo);
+    if (got.si_pid != owner) continue;
+    const int number = requests.take(got);
+    if (number == SIGKILL) break;
+    signal_group(number);
+  }
+  if (requests.kills_all || !peek_at_end(command)) signal_group(SIGKILL);
+  const auto end = std::chrono::steady_clock::now() + kKillPatience;
+  while (waitpid(command, nullptr, WNOHANG) == 0 && std::chrono::steady_clock::now() < end) await_signal(&kKeeperTurn);
 }
 
 }  // namespace sluice::agent

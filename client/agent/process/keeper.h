@@ -6,7 +6,7 @@
 //
 // If job control stops the program, the keeper reports that signal to `sluice` with sigqueue(), and later SIGCONT.
 // `sluice` stops for that time, because a shell watches only its own child.
-// A signal that `sluice` sends with sigqueue() is a request. The functions below make two, and any other kills the program.
+// A signal that `sluice` sends with sigqueue() is a request. The functions below make them.
 #pragma once
 
 #include <sys/types.h>
@@ -24,6 +24,8 @@ bool is_job_stop(int signal);
 void stop_kept_processes(pid_t keeper);
 /// Lets a keeper of this process send SIGKILL to its program, and to all processes of the program.
 void kill_kept_processes(pid_t keeper);
+/// Lets a keeper of this process send SIGKILL to its program alone, if that still runs. The keeper then ends as usual.
+void release_keeper(pid_t keeper);
 /// Makes the calling process a keeper. Call it in the child of a fork(), before the program starts.
 void become_keeper();
 /// Returns when no process of the program is left. `owner` is the parent. It gets the program's status from waitpid() in
@@ -31,5 +33,8 @@ void become_keeper();
 /// The end of a `lease` stops all processes in the same way. nullptr: the program has none.
 void keep_program(pid_t owner, pid_t program, int status_pipe, std::chrono::milliseconds kill_after,
                   ProgramLease* lease);
+/// The same for a command whose remaining processes live on, so the keeper inherits none. Its signals go to the command's
+/// process group. It returns after release_keeper(), kill_kept_processes() or the end of the owner.
+void keep_command(pid_t owner, pid_t command, int status_pipe);
 
 }  // namespace sluice::agent

@@ -63,7 +63,11 @@ rlimit raise_open_files() {
 void enter_own_session(const rlimit& open_files) {
   setsid();
   setrlimit(RLIMIT_NOFILE, &open_files);
-  // Ignoring drops a signal that has come for our process group before setsid().
+  reset_signals();
+}
+
+void reset_signals() {
+  // Ignoring drops a signal that has come for our process group before the program left it.
   for (const int number : {SIGINT, SIGTERM}) {
     std::signal(number, SIG_IGN);
     std::signal(number, SIG_DFL);
@@ -76,6 +80,15 @@ void enter_own_session(const rlimit& open_files) {
 Result<KeptProgram> start_kept_program(std::vector<std::string> command, std::vector<std::string> environment,
                                        std::chrono::milliseconds kill_after, ProgramLease* lease,
                                        const std::function<void()>& prepare) {
+  const auto keep = [&](pid_t owner, pid_t program, int status_pipe) {
+    keep_program(owner, program, status_pipe, kill_after, lease);
+  };
+  return start_below_keeper(std::move(command), std::move(environment), keep, prepare);
+}
+
+Result<KeptProgram> start_below_keeper(std::vector<std::string> command, std::vector<std::string> environment,
+                                       const std::function<void(pid_t owner, pid_t program, int status_pipe)>& keep,
+                                       const std::function<void()>& prepare) {
   const std::vector<char*> words = pointers_to(command), pairs = pointers_to(environment);
   std::signal(SIGCHLD, SIG_DFL);
   Pipe failure;  // it has a reason if exec fails, and is closed otherwise
@@ -87,7 +100,7 @@ Result<KeptProgram> start_kept_program(std::vector<std::string> command, std::ve
     become_keeper();
     const pid_t parent = getpid(), program = fork();
     if (program > 0) {
-      keep_program(owner, program, status.write_end.fd(), kill_after, lease);
+      keep(owner, program, status.write_end.fd());
       _exit(0);
     }
     if (program == 0) {
@@ -102,8 +115,9 @@ Result<KeptProgram> start_kept_program(std::vector<std::string> command, std::ve
   }
   failure.write_end.reset();
   int reason = 0;
-  (void)!read(failure.read_end.fd(), &reason, sizeof reason);
+  while (read(failure.read_end.fd(), &reason, sizeof reason) < 0 && errno == EINTR) continue;
   if (reason == 0) return KeptProgram{keeper, status.read_end.release()};
+  release_keeper(keeper);  // that of a command would wait for its owner
   waitpid(keeper, nullptr, 0);
   return cannot_run(reason);
 }

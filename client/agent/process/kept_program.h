@@ -33,11 +33,17 @@ std::vector<std::string> program_environment(const std::map<std::string, std::st
 rlimit raise_open_files();
 /// For `prepare`: the program leaves our terminal and process group, and has no blocked signal.
 void enter_own_session(const rlimit& open_files);
+/// For `prepare`: SIGINT and SIGTERM end the program, and no signal is blocked.
+void reset_signals();
 
 /// `prepare` runs in the program's process, before the program. All signals are blocked until it changes that.
 /// keep_program() explains `kill_after` and `lease`. Errors: those of cannot_run().
 Result<KeptProgram> start_kept_program(std::vector<std::string> command, std::vector<std::string> environment,
                                        std::chrono::milliseconds kill_after, ProgramLease* lease,
+                                       const std::function<void()>& prepare);
+/// The same with another job for the keeper.
+Result<KeptProgram> start_below_keeper(std::vector<std::string> command, std::vector<std::string> environment,
+                                       const std::function<void(pid_t owner, pid_t program, int status_pipe)>& keep,
                                        const std::function<void()>& prepare);
 
 }  // namespace sluice::agent

@@ -3,9 +3,6 @@
 #include <fcntl.h>
 #include <fmt/core.h>
 #include <poll.h>
-#include <signal.h>
-#include <spawn.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -14,7 +11,7 @@
 #include <cstring>
 #include <vector>
 
-#include "client/agent/process/descriptor.h"
+#include "client/agent/process/kept_command.h"
 #include "client/cli/base/broker_choice.h"
 #include "client/telemetry/trace_context.h"
 
@@ -46,33 +43,6 @@ std::vector<std::string> command_variables(const std::string& subject, const Inv
   return variables;
 }
 
-/// Returns 0, or errno.
-int spawn(const std::string& command, std::vector<std::string> variables, const agent::Pipe& in, const agent::Pipe& out,
-          pid_t& child) {
-  posix_spawn_file_actions_t actions;
-  posix_spawn_file_actions_init(&actions);
-  posix_spawn_file_actions_adddup2(&actions, in.read_end.fd(), STDIN_FILENO);
-  posix_spawn_file_actions_adddup2(&actions, out.write_end.fd(), STDOUT_FILENO);
-  posix_spawnattr_t attributes;
-  posix_spawnattr_init(&attributes);
-  sigset_t defaults;
-  sigemptyset(&defaults);
-  for (const int number : {SIGPIPE, SIGINT, SIGTERM}) sigaddset(&defaults, number);
-  posix_spawnattr_setsigdefault(&attributes, &defaults);
-  posix_spawnattr_setpgroup(&attributes, 0);
-  posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF);
-  std::string shell = "sh", flag = "-c", run = command;
-  char* arguments[] = {shell.data(), flag.data(), run.data(), nullptr};
-  std::vector<char*> environment;
-  environment.reserve(variables.size() + 1);
-  for (std::string& variable : variables) environment.push_back(variable.data());
-  environment.push_back(nullptr);
-  const int failure = posix_spawn(&child, "/bin/sh", &actions, &attributes, arguments, environment.data());
-  posix_spawn_file_actions_destroy(&actions);
-  posix_spawnattr_destroy(&attributes);
-  return failure;
-}
-
 /// Writes `input` to the command and reads its output, until the command closes that. Returns nothing on success.
 std::optional<Error> talk(agent::Pipe& in, agent::Pipe& out, std::string_view input, Clock::time_point deadline,
                           std::size_t most, std::string& output) {
@@ -100,23 +70,6 @@ std::optional<Error> talk(agent::Pipe& in, agent::Pipe& out, std::string_view in
   }
 }
 
-/// Returns the command's exit status; nothing if it has not ended by the deadline.
-std::optional<int> await_end(pid_t child, Clock::time_point deadline) {
-  int status = 0;
-  const int handle = static_cast<int>(syscall(SYS_pidfd_open, child, 0));
-  while (waitpid(child, &status, WNOHANG) == 0) {
-    const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(deadline - Clock::now()).count();
-    if (left <= 0) {
-      if (handle >= 0) close(handle);
-      return std::nullopt;
-    }
-    pollfd waited{handle, POLLIN, 0};
-    (void)poll(&waited, 1, static_cast<int>(std::min<std::int64_t>(left, handle >= 0 ? 60'000 : 10)));
-  }
-  if (handle >= 0) close(handle);
-  return status;
-}
-
 }  // namespace
 
 Result<std::string> run_command(const std::string& command, const std::string& subject, const Invocation& request,
@@ -124,21 +77,21 @@ Result<std::string> run_command(const std::string& command, const std::string& s
   const auto deadline = Clock::now() + limit;
   agent::Pipe in, out;
   if (!in.open() || !out.open()) return failed("making a pipe", errno);
-  pid_t child = -1;
-  if (const int failure = spawn(command, command_variables(subject, request), in, out, child); failure != 0)
-    return failed("starting /bin/sh", failure);
+  agent::KeptCommand child;
+  const auto started = child.start({"/bin/sh", "-c", command, "sh"}, command_variables(subject, request),
+                                   {.input = in.read_end.fd(), .output = out.write_end.fd()});
+  if (!started) return Error{ErrorCode::io_error, "starting /bin/sh: " + started.error().message, false, 0};
   in.read_end.reset();
   out.write_end.reset();
   std::string output;
   std::optional<Error> problem = talk(in, out, request.body(), deadline, most_output, output);
   std::optional<int> status;
   if (!problem) {
-    status = await_end(child, deadline);
+    status = child.await_end(deadline);
     if (!status) problem = Error{ErrorCode::timed_out, "the command took longer than the caller waits", false, 0};
   }
   if (problem) {
-    kill(-child, SIGKILL);
-    waitpid(child, nullptr, 0);
+    child.kill_now();
     return *problem;
   }
   if (WIFEXITED(*status) && WEXITSTATUS(*status) == 0) return output;

@@ -1,21 +1,21 @@
 // One run of the command that deploys, or of a check. Its output goes to our standard error.
 //
-// Invariant: the processes that a finished command leaves behind live on, because they may be the new instances. So it has
-// no keeper (services/keeper.h). Owner: `sluice rollout`.
+// Invariant: the processes that a finished command leaves behind live on, because they may be the new instances.
+// Owner: `sluice rollout`.
 #pragma once
-
-#include <sys/types.h>
 
 #include <optional>
 #include <string>
 #include <vector>
+
+#include "client/agent/process/kept_command.h"
 
 namespace sluice::cli::rollout {
 
 class Hook {
  public:
   /// `variables` are NAME=VALUE. The command gets its own process group, unless it may have to ask at our terminal.
-  Hook(std::vector<std::string> command, std::vector<std::string> variables, bool takes_input);
+  Hook(const std::vector<std::string>& command, const std::vector<std::string>& variables, bool takes_input);
   /// Ends a command that still runs: by SIGTERM, and after two seconds by SIGKILL.
   ~Hook();
   Hook(const Hook&) = delete;
@@ -25,8 +25,7 @@ class Hook {
   const std::optional<std::string>& outcome();
 
  private:
-  const bool has_group_;
-  pid_t child_ = 0;
+  agent::KeptCommand run_;
   std::optional<std::string> outcome_;
 };
 
