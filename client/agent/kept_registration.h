@@ -30,15 +30,16 @@ class KeptRegistration {
   Pending<void> drain(std::chrono::milliseconds limit = {});
   /// A new process has to pass the check anew. So a new registration takes the old one over, and is `starting`.
   void begin_again();
-  /// Removes the instance. No step may follow.
-  void close() const { registration_.close().forget(); }
-  /// The program runs without an instance. No step may have made one.
-  void forgo() { needs_new_ = false; }
+  /// Sets an entry of the metadata (agent_marks.h), also for later registrations. An empty text removes it.
+  void mark(const std::string& name, std::string_view text);
+  /// The program has no instance from now on. An existing one is removed.
+  void forgo();
 
   std::string key() const { return registration_.key(); }
   std::string id() const { return registration_.id(); }
   bool is_asking() const { return making_ || listing_; }
-  bool was_made() const { return fate_ != nullptr; }
+  /// Whether the first registration is made, or forgone.
+  bool is_settled() const { return fate_ != nullptr || is_forgone_; }
   /// Whether somebody else has ended it.
   bool has_ended() const { return fate_ && (*fate_ == Fate::taken_over || *fate_ == Fate::removed); }
   /// Whether the broker has it as up. An operator's drain or removal hides the check's result, and counts too.
@@ -48,7 +49,8 @@ class KeptRegistration {
   using Clock = std::chrono::steady_clock;
   enum class Fate : std::uint8_t { held, replaced, taken_over, removed };
 
-  void look_if_free(std::chrono::milliseconds limit, Waits waits);
+  void look_if_free(std::chrono::milliseconds limit);
+  void send_marks();
   void make(std::chrono::milliseconds limit);
   Result<void> adopt(Result<Registration> made);
 
@@ -61,7 +63,8 @@ class KeptRegistration {
   std::optional<Pending<Catalog>> listing_;
   std::shared_ptr<std::atomic<Fate>> fate_, next_fate_;  ///< of `registration_` and of `making_`
   InstanceState wish_ = InstanceState::starting;
-  bool needs_new_ = true;
+  bool needs_new_ = true, is_forgone_ = false;
+  std::map<std::string, std::string> unsent_marks_;  ///< the changes since the last make()
   Clock::time_point ask_at_;
 };
 

@@ -4,15 +4,13 @@
 #include <sys/stat.h>
 
 #include <filesystem>
-#include <fstream>
 
 namespace sluice::agent {
 namespace {
 
 constexpr char kDirectoryAdvice[] = "give each agent a --mesh-dir of its own, in which it can write";
 constexpr char kEnvoyDownloads[] = "https://www.envoyproxy.io/docs/envoy/latest/start/install";
-constexpr char kCallerMark[] = "caller";
-constexpr int kNoEnvoy = 127, kEndedBySignal = 128;
+constexpr int kNoEnvoy = 127;
 
 }  // namespace
 
@@ -28,18 +26,19 @@ std::string Agent::memory(std::string_view kind) const {
   return fmt::format("{}/mesh-{}-{}.{}", cache, plan_.service, plan_.port, kind);
 }
 
-int Agent::open_directory() {
-  if (const auto opened = directory_.open(plan_.directory); !opened)
-    return notes_.complain(opened.error().message, kDirectoryAdvice);
+bool Agent::open_directory() {
+  const auto opened = directory_.open(plan_.directory);
+  directory_problem_ = opened ? "" : opened.error().message;
+  if (!opened) return false;
   if (directory_.is_open_to_all())
     notes_.note(
         fmt::format("warning: all users can write in {}, but only this one can read key.pem; a directory with the mode "
                     "2750, or a pod's fsGroup, shares the files with one group",
                     visible(directory_.path())));
-  return kDone;
+  return true;
 }
 
-int Agent::prepare(RegisterOptions& instance) {
+int Agent::prepare() {
   if (plan_.mode == Mode::envoy && !has_envoy()) {
     notes_.complain("--mesh envoy needs the program `envoy`, and the PATH has none",
                     fmt::format("its makers publish it at https://github.com/envoyproxy/envoy/releases, and {} lists "
@@ -47,82 +46,33 @@ int Agent::prepare(RegisterOptions& instance) {
                                 kEnvoyDownloads));
     return kNoEnvoy;
   }
-  if (!plan_.directory.empty() && open_directory() != kDone) return kFailed;
+  if (!plan_.directory.empty() && !open_directory()) return notes_.complain(directory_problem_, kDirectoryAdvice);
   if (const auto claimed = ports_.claim(plan_, memory("port")); !claimed)
     return notes_.complain(claimed.error().message,
                            "choose another port, or end the process that `ss -ltnp` shows there");
+  return kDone;
+}
+
+void Agent::describe(RegisterOptions& instance) const {
   instance.check_path.clear();
   instance.meta[kMeshEndpoint] = given_.mesh.value_or("");
-  if (!only_calls()) instance.endpoints.insert(instance.endpoints.begin(), {kMeshEndpoint, {}, plan_.mesh_port});
+  if (plan_.port != 0) instance.endpoints.insert(instance.endpoints.begin(), {kMeshEndpoint, {}, plan_.mesh_port});
   if (plan_.mode != Mode::envoy) instance.port = 0;
-  return kDone;
 }
 
-int Agent::identify(const Client& client) {
-  const std::vector<std::string> services(only_calls() ? 0 : 1, plan_.service);
-  // The program of a sidecar may read the key before our restart, and the certificate after it.
-  const std::string key = plan_.is_sidecar ? directory_.earlier_key() : "";
-  auto identity = client.identity_with({.services = services, .key_pem = key}, given_.timeout).get();
-  if (!identity && identity.error().code == ErrorCode::invalid_argument && !key.empty())
-    identity = client.identity(services, given_.timeout).get();
-  if (!identity) {
-    Error why = identity.error();
-    why.message = visible(why.message);
-    if (why.code != ErrorCode::unauthenticated) return complain_of_service(notes_, "cannot join the mesh", why);
-    notes_.complain("cannot join the mesh: " + why.message,
-                    fmt::format("the mesh knows a program by its user: `sluice auth user add {0} --serve {0}` prints "
-                                "a connection line for SLUICE_BROKER",
-                                plan_.service));
-    return kUnauthenticated;
-  }
-  identity_ = std::move(*identity);
-  if (only_calls()) ask_for_right_to_serve(client);
-  return kDone;
+void Agent::join(Client client, Identity identity) {
+  client_ = std::move(client);
+  identity_ = std::move(identity);
 }
 
-/// The broker counts no denial for this question. The cache keeps the answer for a start without the broker.
-void Agent::ask_for_right_to_serve(const Client& client) {
-  std::error_code ignored;
-  may_serve_ = !std::filesystem::exists(memory(kCallerMark), ignored);
-  if (identity_.stale()) return;
-  if (const auto told = client.admin().mesh({plan_.service}, given_.timeout).get())
-    take_right_to_serve(!told->callers.empty());
-}
-
-void Agent::take_right_to_serve(bool may_serve) {
-  may_serve_ = may_serve;
-  if (may_serve)
-    unlink(memory(kCallerMark).c_str());
-  else
-    std::ofstream(memory(kCallerMark)).flush();
-}
-
-Result<Config> Agent::config(const Client& client) {
-  const bool is_needed = !only_calls() || given_.follows() || !given_.profile.empty();
-  if (plan_.is_sidecar || (!is_needed && !may_serve_)) return Config();
-  auto read = client.config(given_.name, {given_.profile}, given_.timeout).get();
-  if (read || is_needed || read.error().code != ErrorCode::unauthorized) return read;
-  take_right_to_serve(false);
-  return Config();
-}
-
-int Agent::start(const Client& client, ChildProcess& child) {
-  child.take_signals();
-  if (plan_.directory.empty() && open_directory() != kDone) return kFailed;
-  if (!only_calls()) service_.emplace(notes_, plan_, client);
-  plane_ = std::make_unique<DataPlane>(notes_, plan_, client, identity_, directory_);
-  while (true) {
-    plane_->step();
-    if (const std::string failure = plane_->start_failure(); !failure.empty())
-      return notes_.complain(
-          failure,
-          !directory_.has(MeshDirectory::kXdsSocket)
-              ? kDirectoryAdvice
-              : fmt::format("--verbose shows Envoy's whole log, and {} has its current release", kEnvoyDownloads));
-    if (plane_->is_ready()) return kDone;
-    if (const auto signal = child.next_signal(patience()); signal && signal->asks_to_end())
-      return kEndedBySignal + signal->number;
-  }
+std::optional<Ingress::Failure> Agent::start_failure() const {
+  std::string problem = plane_ ? plane_->start_failure() : directory_problem_;
+  if (problem.empty()) return std::nullopt;
+  return Failure{
+      std::move(problem),
+      !directory_.has(MeshDirectory::kXdsSocket)
+          ? kDirectoryAdvice
+          : fmt::format("--verbose shows Envoy's whole log, and {} has its current release", kEnvoyDownloads)};
 }
 
 void Agent::add_variables(std::map<std::string, std::string>& variables) const {
@@ -135,31 +85,35 @@ void Agent::add_variables(std::map<std::string, std::string>& variables) const {
 void Agent::program_started() {
   is_up_ = was_up_ = owes_reload_ = false;
   health_.emplace(notes_, plan_, identity_, *plane_);
-  wake_main_thread();
 }
 
-bool Agent::step(KeptRegistration& registration) {
-  owes_reload_ |= plane_->step() && plan_.mode == Mode::files;
+void Agent::step(KeptRegistration& registration) {
+  if (!plane_) {
+    if (!client_ || (plan_.directory.empty() && !open_directory())) return;
+    if (plan_.port != 0) service_.emplace(notes_, plan_, *client_);
+    plane_ = std::make_unique<DataPlane>(notes_, plan_, *client_, identity_, directory_);
+  }
+  owes_reload_ |= plane_->step() && given_.mesh == "files";
   if (service_) service_->step(registration.key());
-  if (!health_) return false;
-  const bool is_up = health_->step(service_ ? service_->host() : "") && (!service_ || service_->settle_policy());
-  if (std::exchange(is_up_, is_up) != is_up) is_up ? registration.up() : registration.drain().forget();
-  if (is_up && service_) service_->warn_of_plaintext();
-  was_up_ |= is_up;
-  // A signal would end a program that is still starting.
-  return was_up_ && std::exchange(owes_reload_, false);
+  is_up_ = health_ && health_->step(service_ ? service_->host() : "") && (!service_ || service_->settle_policy());
+  if (is_up_ && service_) service_->warn_of_plaintext();
+  was_up_ |= is_up_;
 }
 
-std::chrono::milliseconds Agent::patience() const {
-  const auto now = Steady::now(), never = Steady::time_point::max();
-  const auto due =
-      std::min({plane_->due_at(), health_ ? health_->due_at() : never, service_ ? service_->due_at() : never});
-  return std::chrono::ceil<std::chrono::milliseconds>(std::max(due, now) - now);
+Steady::time_point Agent::due_at() const {
+  const auto never = Steady::time_point::max();
+  return std::min(
+      {plane_ ? plane_->due_at() : never, health_ ? health_->due_at() : never, service_ ? service_->due_at() : never});
+}
+
+std::string Agent::obstacle() const {
+  if (!is_open()) return start_failure().value_or(Failure()).problem;
+  return health_ ? health_->told() : "";
 }
 
 // ---- The end ----
 
-bool Agent::has_finished(Calls calls) {
+bool Agent::have_ended(Calls calls) {
   plane_->admit(false);
   if (!finish_by_) finish_by_ = Steady::now() + given_.kill_after();
   if (plane_->has_finished(calls)) return true;
@@ -175,15 +129,9 @@ void Agent::close_port() {
   finish_by_.reset();
 }
 
-void Agent::finish(ChildProcess& child) {
-  close_port();
-  while (child.has_processes() || !has_finished(Calls::all)) {
-    if (const auto signal = child.next_signal(patience())) {
-      if (!signal->from_terminal) child.send(signal->number);
-      if (signal->asks_to_end()) return;
-    }
-    plane_->step();
-  }
+bool Agent::has_finished() {
+  has_finished_ = has_finished_ || !plane_ || have_ended(Calls::all);
+  return has_finished_;
 }
 
 void Agent::stop() {

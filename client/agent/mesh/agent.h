@@ -1,72 +1,65 @@
-// The agent of `sluice service run --mesh`: the control plane of one program. The verb calls it in this order:
+// The agent of `sluice service run --mesh`: the control plane of one copy of a program.
 //
-//   prepare, identify, start, { program_started, step ..., drain, has_released_program ..., close_port }, finish, stop
-//
-// Invariants: Envoy is ready before the program starts, and ends after it. Only the agent lets the instance be up.
-// Owner: the verb, on the main thread. Other threads end its wait for a signal when a step is due.
+// Invariants: Envoy is ready before the program starts, and stays until the supervisor ends. Only the agent lets the
+// instance be up. Owner: Membership, on the main thread.
 #pragma once
 
-#include "client/agent/kept_registration.h"
+#include "client/agent/ingress.h"
 #include "client/agent/mesh/instance_health.h"
 #include "client/agent/mesh/mesh_ports.h"
 #include "client/agent/mesh/own_service.h"
-#include "client/agent/process/child_process.h"
 
 namespace sluice::agent {
 
-class Agent {
+class Agent final : public Ingress {
  public:
   Agent(const Notes& notes, const RunOptions& given, MeshPlan plan);
 
-  /// These three return kDone, or report a problem and return an exit status. The first needs no broker, and gives
-  /// `instance` its endpoint.
-  int prepare(RegisterOptions& instance);
-  int identify(const Client& client);
-  /// Returns when the program may start. From then on, `child` takes the signals.
-  int start(const Client& client, ChildProcess& child);
-
-  bool only_calls() const { return plan_.port == 0; }
-  /// False: the program only calls, and its user is known to lack the right for an instance.
-  bool may_serve() const { return may_serve_; }
-  /// The program's configuration. It is empty for a sidecar, and for a caller that may not serve.
-  Result<Config> config(const Client& client);
-  void add_variables(std::map<std::string, std::string>& variables) const;
-
-  void program_started();
-  /// Returns whether the program should read its files again.
-  bool step(KeptRegistration& registration);
-  /// The time until the next step.
-  std::chrono::milliseconds patience() const;
-  /// The instance stays drained until the next program_started().
-  void drain() { health_.reset(); }
-  /// Turns new calls away. Returns whether the calls under way have ended, or their time has.
-  bool has_released_program() { return has_finished(Calls::inbound); }
-  /// Turns new calls away, and ends that wait. Call it after each run.
-  void close_port();
-  /// Waits for Envoy's last calls, or for a signal to end.
-  void finish(ChildProcess& child);
-  /// Ends Envoy and the xDS server. Call it before the client closes.
-  void stop();
-
- private:
-  bool has_finished(Calls calls);
-  void ask_for_right_to_serve(const Client& client);
-  void take_right_to_serve(bool may_serve);
-  int open_directory();
+  /// Claims the directory and the ports. Returns kDone, or reports a problem and returns an exit status.
+  int prepare();
+  /// Call it before the first step.
+  void join(Client client, Identity identity);
+  std::string earlier_key() const { return directory_.earlier_key(); }
   /// The path of a file in the cache that is about this instance, or an empty text.
   std::string memory(std::string_view kind) const;
+
+  void describe(RegisterOptions& instance) const override;
+  bool is_open() const override { return plane_ && plane_->was_ready(); }
+  std::optional<Failure> start_failure() const override;
+  void add_variables(std::map<std::string, std::string>& variables) const override;
+
+  void program_started() override;
+  void step(KeptRegistration& registration) override;
+  Steady::time_point due_at() const override;
+  bool takes_calls() const override { return is_up_; }
+  std::string obstacle() const override;
+  std::string crash_loop() const override { return plane_ ? plane_->crash_loop() : ""; }
+  /// A signal would end a program that is still starting.
+  bool take_new_files() override { return health_ && was_up_ && std::exchange(owes_reload_, false); }
+
+  void drain() override { health_.reset(); }
+  bool has_released_program() override { return have_ended(Calls::inbound); }
+  void close_port() override;
+  bool has_finished() override;
+  void stop() override;
+
+ private:
+  bool have_ended(Calls calls);
+  bool open_directory();
 
   const Notes& notes_;
   const RunOptions& given_;
   MeshPlan plan_;
   MeshDirectory directory_;
+  std::string directory_problem_;
   MeshPorts ports_;
+  std::optional<Client> client_;
   Identity identity_;
-  std::unique_ptr<DataPlane> plane_;
+  std::unique_ptr<DataPlane> plane_;  ///< from the first step on
   std::optional<OwnService> service_;
   std::optional<InstanceHealth> health_;
   std::optional<Steady::time_point> finish_by_;
-  bool may_serve_ = true, is_up_ = false, was_up_ = false, owes_reload_ = false;
+  bool is_up_ = false, was_up_ = false, owes_reload_ = false, has_finished_ = false;
 };
 
 }  // namespace sluice::agent

@@ -24,6 +24,8 @@ class DataPlane {
   std::string start_failure() const;
   /// Whether the program can make calls.
   bool is_ready() const { return !envoy_ || envoy_->is_ready(); }
+  bool was_ready() const { return was_ready_; }
+  std::string crash_loop() const { return envoy_ ? envoy_->crash_loop() : ""; }
   /// Whether Envoy or a gRPC program has taken its configuration.
   bool is_followed() const { return xds_ && xds_->accepted(); }
   /// Why the instance must get no calls, or an empty text.

@@ -59,7 +59,7 @@ void EnvoyProcess::start() {
   status_.reset(kept->status_pipe);
 }
 
-/// ChildProcess collects all children of this process, so only the pipe tells of the end.
+/// The supervisor collects all children of this process, so only the pipe tells of the end.
 std::string EnvoyProcess::await_end(std::chrono::milliseconds limit) {
   pollfd pipe{status_.fd(), POLLIN, 0};
   if (poll(&pipe, 1, static_cast<int>(limit.count())) <= 0) return {};
@@ -71,6 +71,7 @@ std::string EnvoyProcess::await_end(std::chrono::milliseconds limit) {
 
 void EnvoyProcess::ended(std::string how) {
   ending_ = std::move(how);
+  crashes_.ended_after(Steady::now() - started_at_, false, ending_);
   answers_.reset();
   pauses_.ended_after(std::chrono::duration_cast<RestartPauses::Span>(Steady::now() - started_at_));
   start_at_ = Steady::now() + pauses_.pause();
@@ -92,6 +93,7 @@ void EnvoyProcess::step() {
   });
   if (!has_found) return;
   was_ready_ |= record.passes();
+  if (record.passes()) crashes_.works_after(Steady::now() - started_at_);
   if (record.misses() == 0) answered_at_ = Steady::now();
   const bool hangs = record.misses() >= kMissesOfHungEnvoy &&
                      Steady::now() - answered_at_ >= (record.has_passed() ? kEnvoyHangsAfter : kEnvoyStartsWithin);

@@ -8,6 +8,7 @@
 #include "client/agent/mesh/mesh_plan.h"
 #include "client/agent/mesh/repeated_probe.h"
 #include "client/agent/notes.h"
+#include "client/agent/process/crash_loop.h"
 #include "client/agent/process/restart_pauses.h"
 
 namespace sluice::agent {
@@ -28,6 +29,7 @@ class EnvoyProcess {
   bool is_ready() const { return answers_.record().passes() && Steady::now() >= started_at_ + pauses_.trial(); }
   /// The way in which its last run has ended. Empty: none has.
   const std::string& ending() const { return ending_; }
+  std::string crash_loop() const { return crashes_.report(); }
 
  private:
   void start();
@@ -42,6 +44,7 @@ class EnvoyProcess {
   Descriptor status_;
   RepeatedProbe answers_{std::chrono::seconds(1), std::chrono::seconds(2)};
   RestartPauses pauses_;
+  CrashLoop crashes_;
   Steady::time_point start_at_, started_at_, answered_at_;
   std::string ending_;
   bool was_ready_ = false, is_killed_ = false;

@@ -17,6 +17,8 @@ class InstanceHealth {
   /// Returns whether the instance may get calls. `host` is its address in the registry, if that is known.
   bool step(const std::string& host);
   Steady::time_point due_at() const { return std::min({listens_.due_at(), check_.due_at(), tls_.due_at()}); }
+  /// The obstacle that people were last told of. Empty: there is none.
+  const std::string& told() const { return told_; }
 
  private:
   /// These return the obstacle, which is an empty text before the first finding.

@@ -15,8 +15,6 @@ namespace {
 
 constexpr int kBySignal = 128;
 
-int shell_status(int status) { return WIFSIGNALED(status) ? kBySignal + WTERMSIG(status) : WEXITSTATUS(status); }
-
 /// Lets a blocked signal stop this process. Returns when the process continues.
 void stop_by(int number) {
   sigset_t signals;
@@ -38,6 +36,17 @@ bool is_from_terminal(const siginfo_t& info) {
 }
 
 }  // namespace
+
+int shell_status(int status) { return WIFSIGNALED(status) ? kBySignal + WTERMSIG(status) : WEXITSTATUS(status); }
+
+std::optional<ChildProcess::Signal> signal_for_program(const siginfo_t& info, pid_t keeper) {
+  const bool is_report = info.si_code == SI_QUEUE && info.si_pid == keeper;
+  if (is_job_stop(info.si_signo) && (is_report || info.si_code == SI_KERNEL))
+    stop_by(info.si_signo);
+  else if (info.si_signo != SIGCHLD && !is_report)
+    return ChildProcess::Signal{info.si_signo, is_from_terminal(info)};
+  return std::nullopt;
+}
 
 void ChildProcess::take_signals() {
   sigfillset(&awaited_);
@@ -67,12 +76,8 @@ std::optional<ChildProcess::Signal> ChildProcess::next_signal(std::chrono::milli
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(limit);
   const timespec time{seconds.count(), std::chrono::nanoseconds(limit - seconds).count()};
   siginfo_t info{};
-  const int number = sigtimedwait(&awaited_, &info, &time);
-  const bool is_report = info.si_code == SI_QUEUE && info.si_pid == keeper_;
-  if (is_job_stop(number) && (is_report || info.si_code == SI_KERNEL))
-    stop_by(number);
-  else if (number > 0 && number != SIGCHLD && !is_report)
-    return Signal{number, is_from_terminal(info)};
+  if (sigtimedwait(&awaited_, &info, &time) > 0)
+    if (const auto signal = signal_for_program(info, keeper_)) return signal;
   // As the first process of a container, this one also inherits orphans.
   int status = 0;
   for (pid_t ended = 0; (ended = waitpid(-1, &status, WNOHANG)) > 0;) {
@@ -96,15 +101,12 @@ void ChildProcess::kill_program() const {
   if (keeper_ > 0) release_keeper(keeper_);
 }
 
-bool ChildProcess::finish() {
-  bool told_to_end = false;
+void ChildProcess::finish() {
   while (keeper_ > 0) {
     const auto signal = next_signal(std::chrono::seconds(1));
     if (signal && !signal->from_terminal) send(signal->number);
-    told_to_end |= signal && signal->asks_to_end();
   }
   if (status_pipe_ >= 0) close(std::exchange(status_pipe_, -1));
-  return told_to_end;
 }
 
 }  // namespace sluice::agent

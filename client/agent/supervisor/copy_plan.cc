@@ -14,6 +14,7 @@ std::string_view port_in_check(std::string_view check) {
 
 RegisterOptions CopyPlan::registration_of(int number) const {
   RegisterOptions options = first;
+  if (in_foreground) return options;
   if (options.port != 0) options.port += number;
   for (Endpoint& endpoint : options.endpoints) endpoint.port += number;
   const std::string_view digits = port_in_check(first.check_path);

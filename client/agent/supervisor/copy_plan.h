@@ -13,6 +13,8 @@ struct CopyPlan {
   std::chrono::milliseconds grace{30'000};
   RegisterOptions first;  ///< with the ports of copy 0, and the start of all ids
   bool has_random_ids = false;
+  /// Without --instances, the one copy runs in our place: it has our terminal and signals, and we end with its status.
+  bool in_foreground = false;
 
   /// Each port is that of `first` plus the number.
   RegisterOptions registration_of(int number) const;

@@ -31,11 +31,18 @@ int why_not_runnable(const std::string& program) {
 
 int CopyRoom::claim(const Notes& notes, const RunOptions& given, const CopyPlan& plan,
                     const std::optional<std::string>& broker) {
-  constexpr rlim_t kOwnFiles = 40, kFilesOfCopy = 2, kFilesForLogs = 5;
+  constexpr rlim_t kOwnFiles = 40, kFilesOfCopy = 2, kFilesForLogs = 5, kFilesForMesh = 20;
+  if (plan.in_foreground) {
+    sigemptyset(&foreground_mask_.emplace());
+    pthread_sigmask(SIG_BLOCK, nullptr, &*foreground_mask_);
+    return kDone;
+  }
   if (const int reason = why_not_runnable(given.command.front()); reason != 0)
     return given.complain_of_start(notes, cannot_run(reason));
   open_files_ = raise_open_files();
-  const rlim_t files = kOwnFiles + (kFilesOfCopy + (given.logs ? kFilesForLogs : 0)) * plan.rules.most;
+  const rlim_t files =
+      kOwnFiles +
+      (kFilesOfCopy + (given.logs ? kFilesForLogs : 0) + (given.mesh ? kFilesForMesh : 0)) * plan.rules.most;
   if (files > open_files_.rlim_max)
     return notes.complain(
         fmt::format("the copies need {} open files, and the limit is {}", files, open_files_.rlim_max),
@@ -62,6 +69,10 @@ bool CopyRoom::claim_id(const std::string& name) {
 }
 
 void CopyRoom::prepare_process() const {
+  if (foreground_mask_) {
+    sigprocmask(SIG_SETMASK, &*foreground_mask_, nullptr);
+    return;
+  }
   dup2(no_input_.fd(), STDIN_FILENO);
   enter_own_session(open_files_);
 }

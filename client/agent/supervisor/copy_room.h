@@ -4,6 +4,7 @@
 
 #include <sys/resource.h>
 
+#include <csignal>
 #include <deque>
 
 #include "client/agent/process/descriptor.h"
@@ -16,13 +17,14 @@ class CopyRoom {
   /// Reports what is missing. Returns the exit status. `broker` tells clusters apart. Without it, no id is claimed.
   int claim(const Notes& notes, const RunOptions& given, const CopyPlan& plan,
             const std::optional<std::string>& broker);
-  /// Runs in a copy's process. It gets a session of its own, so that Ctrl-C does not skip the drain.
+  /// Runs in a copy's process. One in the background gets a session of its own, so that Ctrl-C does not skip the drain.
   void prepare_process() const;
 
  private:
   bool claim_id(const std::string& name);
 
-  rlimit open_files_{};  ///< as this process got them
+  std::optional<sigset_t> foreground_mask_;  ///< the blocked signals, as this process got them
+  rlimit open_files_{};                      ///< as this process got them
   Descriptor no_input_;
   std::deque<Descriptor> ids_;
 };

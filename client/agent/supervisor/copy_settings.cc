@@ -21,7 +21,10 @@ void CopySettings::refresh() {
 const std::map<std::string, std::string>& CopySettings::hand_to(const ProgramCopy& copy) {
   refresh();
   handed_[copy.number()] = present_;
-  if (!variables_) variables_ = program_variables(context_.notes, *present_, context_.given.allowed_variables);
+  if (!variables_) {
+    variables_ = program_variables(context_.notes, *present_, context_.given.allowed_variables);
+    if (context_.given.traces) warn_of_refused_spans(context_.notes, context_.client, context_.given.name, *variables_);
+  }
   return *variables_;
 }
 
@@ -36,7 +39,7 @@ void CopySettings::follow(std::deque<ProgramCopy>& copies, ProgramCopy::Time now
   const RunOptions& given = context_.given;
   if (!given.follows()) return;
   refresh();
-  if (watch_.is_due())
+  if (watch_.is_due() && !context_.plan.in_foreground)
     context_.notes.note("the settings have changed, so the copies " +
                         (given.restarts() ? "restart; each waits until the last one is up" : "get " + given.on_change));
   if (watch_.is_waiting()) return;
@@ -44,6 +47,8 @@ void CopySettings::follow(std::deque<ProgramCopy>& copies, ProgramCopy::Time now
   for (const ProgramCopy& copy : copies) {
     if (!is_outdated(copy)) continue;
     handed_[copy.number()] = present_;
+    if (context_.plan.in_foreground)
+      context_.notes.note("the settings have changed, so the program gets " + given.on_change);
     copy.send(*reload_signal(given.on_change));
   }
 }
@@ -53,7 +58,9 @@ void CopySettings::restart_next(std::deque<ProgramCopy>& copies, ProgramCopy::Ti
   for (ProgramCopy& copy : copies) {
     // The copy that does not come up gets a correction first.
     if ((restarting_ != nullptr && restarting_ != &copy) || !is_outdated(copy)) continue;
-    context_.notes.note(fmt::format("copy {} restarts with the new settings", copy.number()));
+    context_.notes.note(context_.plan.in_foreground
+                            ? "the settings have changed, so the program restarts"
+                            : fmt::format("copy {} restarts with the new settings", copy.number()));
     copy.restart(now);
     restarting_ = &copy;
   }

@@ -2,11 +2,14 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <csignal>
 #include <system_error>
 
 #include "client/agent/process/keeper.h"
 #include "client/agent/process/kept_program.h"
+#include "client/agent/supervisor/settings_watch.h"
+#include "protocol/platform/agent_marks.h"
 
 namespace sluice::agent {
 
@@ -16,8 +19,19 @@ void ProgramCopy::hire() {
   next_at_ = {};
   pauses_ = {};
   refusal_.reset();
-  registration_.emplace(context_.notes, context_.client, context_.plan.registration_of(number_),
-                        fmt::format("copy {}", number_));
+  crashes_ = {};
+  RegisterOptions instance = context_.plan.registration_of(number_);
+  ingress_.describe(instance);
+  registration_.emplace(context_.notes, context_.client, std::move(instance),
+                        context_.plan.in_foreground ? "the program" : fmt::format("copy {}", number_));
+}
+
+Result<void> ProgramCopy::register_now() {
+  return registration_->step(context_.given.timeout, KeptRegistration::Waits::yes);
+}
+
+void ProgramCopy::deregister() {
+  if (registration_) registration_->forgo();
 }
 
 void ProgramCopy::retire(Time now) {
@@ -27,10 +41,21 @@ void ProgramCopy::retire(Time now) {
 }
 
 void ProgramCopy::restart(Time now) {
-  registration_->drain().forget();
+  ingress_.drain();
   phase_ = Phase::draining;
   next_at_ = now + context_.given.drain();
   pauses_ = {};
+  if (!context_.plan.in_foreground || keeper_ == 0) return registration_->drain().forget();
+  // This program may get its signal at once, and callers must turn away first.
+  (void)registration_->drain(std::clamp(context_.given.drain(), std::chrono::milliseconds(100), kLastWordsOfRun)).get();
+}
+
+void ProgramCopy::skip_drain(Time now) {
+  if (phase_ != Phase::draining) return;
+  ingress_.close_port();
+  phase_ = Phase::stopping;
+  next_at_ = Time::max();
+  if (keeper_ == 0) keeper_ended(0, now);
 }
 
 void ProgramCopy::become_idle() {
@@ -39,7 +64,9 @@ void ProgramCopy::become_idle() {
 }
 
 void ProgramCopy::kill_now() {
-  if (keeper_ > 0) kill_kept_processes(keeper_);
+  if (keeper_ == 0) return;
+  kill_kept_processes(keeper_);
+  ingress_.close_port();
   next_at_ = Time::max();
 }
 
@@ -48,15 +75,17 @@ void ProgramCopy::send(int signal) const {
 }
 
 Result<void> ProgramCopy::start(const std::map<std::string, std::string>& variables, Time now) {
-  auto launched = launch(variables);
+  status_.reset();
+  started_at_ = now;
+  auto launched = context_.given.command.empty() ? Result<void>() : launch(variables);
   if (launched) {
     phase_ = Phase::running;
-    was_up_ = false;
-    started_at_ = now;
+    is_up_ = false;
+    ingress_.program_started();
     next_at_ = now + pauses_.trial();
   } else {
     if (telemetry_) telemetry_->program_failed(context_.given.start_problem(launched.error()));
-    pauses_.ended_after({});
+    crashed(now, false, context_.given.start_problem(launched.error()));
     next_at_ = now + pauses_.pause();
   }
   return launched;
@@ -66,9 +95,10 @@ Result<void> ProgramCopy::open_log() {
   const RunOptions& given = context_.given;
   try {
     if (!telemetry_)
-      telemetry_.emplace(context_.client,
-                         ProgramTelemetry::Options{given.logs, given.traces, given.name, given.instance.version,
-                                                   context_.plan.registration_of(number_).id});
+      telemetry_.emplace(context_.client, ProgramTelemetry::Options{
+                                              given.logs, given.traces, given.name, given.instance.version,
+                                              context_.plan.in_foreground ? registration_->id()
+                                                                          : context_.plan.registration_of(number_).id});
     return telemetry_->start();
   } catch (const std::system_error& no_thread) {
     return cannot_run(no_thread.code().value());
@@ -78,11 +108,16 @@ Result<void> ProgramCopy::open_log() {
 Result<void> ProgramCopy::launch(const std::map<std::string, std::string>& variables) {
   if (auto opened = open_log(); !opened) return opened;
   ChildProcess::Additions added = telemetry_->additions(variables);
-  added.variables["SLUICE_INSTANCE"] = std::to_string(number_);
-  if (const int port = context_.plan.first.port; port != 0) added.variables["PORT"] = std::to_string(port + number_);
-  // A script without `exec` ends at SIGTERM. The worker that it leaves behind needs the whole grace, too.
+  ingress_.add_variables(added.variables);
+  std::chrono::milliseconds kill_after = context_.given.kill_after();
+  if (!context_.plan.in_foreground) {
+    added.variables["SLUICE_INSTANCE"] = std::to_string(number_);
+    if (const int port = context_.plan.first.port; port != 0) added.variables["PORT"] = std::to_string(port + number_);
+    // A script without `exec` ends at SIGTERM. The worker that it leaves behind needs the whole grace, too.
+    kill_after = context_.given.kill_after(context_.plan.grace);
+  }
   const auto kept = start_kept_program(context_.given.command, program_environment(variables, added.variables),
-                                       context_.given.kill_after(context_.plan.grace), nullptr, [&] {
+                                       kill_after, nullptr, [&] {
                                          if (added.prepare) added.prepare();
                                          context_.room.prepare_process();
                                        });
@@ -92,19 +127,55 @@ Result<void> ProgramCopy::launch(const std::map<std::string, std::string>& varia
   return {};
 }
 
-Result<void> ProgramCopy::step(Time now) {
-  if (phase_ == Phase::running && !was_up_ && now >= next_at_) {
-    was_up_ = true;
-    registration_->up();
-  } else if (phase_ == Phase::draining && now >= next_at_) {
-    stop_kept_processes(keeper_);
-    phase_ = Phase::stopping;
-    next_at_ = now + context_.plan.grace;
-  } else if (phase_ == Phase::stopping && now >= next_at_) {
+ProgramCopy::Time ProgramCopy::due_at(Time now) const {
+  return std::min(ingress_.due_at(), next_at_ > now ? next_at_ : Time::max());
+}
+
+void ProgramCopy::step_phase(Time now) {
+  if (now < next_at_) return;
+  if (phase_ == Phase::running) {
+    if (const bool is_up = ingress_.takes_calls(); std::exchange(is_up_, is_up) != is_up)
+      is_up ? registration_->up() : registration_->drain().forget();
+    if (is_up_) crashes_.works_after(now - started_at_);
+  } else if (phase_ == Phase::draining) {
+    stop_program(now);
+  } else if (phase_ == Phase::stopping && context_.plan.in_foreground) {
+    release_keeper(keeper_);
+    next_at_ = Time::max();
+  } else if (phase_ == Phase::stopping) {
     context_.notes.note(fmt::format("copy {} has not ended within --grace, so it gets SIGKILL", number_));
     kill_now();
   }
+}
+
+/// In the foreground, only a restart has a limit. Otherwise the sender of our SIGTERM decides when to kill.
+void ProgramCopy::stop_program(Time now) {
+  if (keeper_ == 0) return keeper_ended(0, now);
+  if (!ingress_.has_released_program()) return;
+  phase_ = Phase::stopping;
+  if (context_.plan.in_foreground) {
+    send(SIGTERM);
+    next_at_ = is_hired_ ? now + context_.given.kill_after() : Time::max();
+  } else {
+    stop_kept_processes(keeper_);
+    next_at_ = now + context_.plan.grace;
+  }
+}
+
+void ProgramCopy::report() {
+  const std::string own = crashes_.report();
+  registration_->mark(kCrashesMeta, own.empty() ? ingress_.crash_loop() : own);
+  registration_->mark(kWaitsMeta, ingress_.obstacle());
+}
+
+Result<void> ProgramCopy::step(Time now) {
   if (!registration_) return {};
+  ingress_.step(*registration_);
+  // All instances get a new bundle at once, so a signal that ends programs is not sent.
+  const int reload = ingress_.take_new_files() ? reload_signal(context_.given.on_change).value_or(0) : 0;
+  if (reload == SIGHUP || reload == SIGUSR1 || reload == SIGUSR2) send(reload);
+  report();
+  step_phase(now);
   auto stepped = registration_->step(context_.given.timeout, KeptRegistration::Waits::no);
   if (stepped || std::exchange(refusal_, stepped.error().code) == stepped.error().code) return {};
   return stepped;
@@ -115,13 +186,24 @@ void ProgramCopy::look_for_end(Time now) {
     program_ended(status, now);
 }
 
+void ProgramCopy::crashed(Time now, bool has_succeeded, const std::string& how) {
+  pauses_.ended_after(std::chrono::duration_cast<RestartPauses::Span>(now - started_at_));
+  crashes_.ended_after(now - started_at_, has_succeeded, how);
+}
+
 void ProgramCopy::program_ended(int status, Time now) {
   status_pipe_.reset();
   telemetry_->program_ended(status);
+  status_ = status;
+  ingress_.close_port();
+  if (context_.plan.in_foreground) {
+    if (std::exchange(phase_, Phase::clearing) == Phase::running) is_hired_ = false;
+    if (!is_hired_) deregister();
+  }
   if (phase_ != Phase::running) return;
   phase_ = Phase::clearing;
-  if (was_up_) registration_->drain().forget();
-  pauses_.ended_after(std::chrono::duration_cast<RestartPauses::Span>(now - started_at_));
+  if (is_up_) registration_->drain().forget();
+  crashed(now, status == 0, ending_text(status));
   context_.notes.note(fmt::format("copy {} has ended: {}; it starts again in {}", number_, ending_text(status),
                                   duration_text(pauses_.pause().count())));
 }
@@ -130,10 +212,13 @@ void ProgramCopy::keeper_ended(int status, Time now) {
   keeper_ = 0;
   look_for_end(now);
   if (status_pipe_.fd() >= 0) program_ended(status, now);  // the program is killed with its keeper
+  ingress_.close_port();
   if (!is_hired_) return become_idle();
   phase_ = Phase::waiting;
   next_at_ = now + pauses_.pause();
-  registration_->begin_again();
+  // In the foreground, only the broker's check needs a new registration, and an operator's removal stays.
+  const bool is_checked = !context_.given.mesh && !context_.given.instance.check_path.empty();
+  if (!context_.plan.in_foreground || (is_checked && !registration_->has_ended())) registration_->begin_again();
 }
 
 void ProgramCopy::flush_log(std::chrono::milliseconds limit) {

@@ -10,6 +10,8 @@
 
 #include "client/agent/capture/output_capture.h"
 #include "client/agent/process/kept_program.h"
+#include "client/telemetry/topics.h"
+#include "protocol/base/words.h"
 
 namespace sluice::agent {
 namespace {
@@ -32,7 +34,24 @@ void add_resource_attribute(std::string& attributes, std::string_view key, std::
   }
 }
 
+std::optional<std::string> program_variable(const std::map<std::string, std::string>& settings, const char* name) {
+  if (const char* const set = std::getenv(name)) return set;
+  return settings.contains(name) ? std::optional(settings.at(name)) : std::nullopt;
+}
+
 }  // namespace
+
+void warn_of_refused_spans(const Notes& notes, const Client& client, const std::string& service,
+                           const std::map<std::string, std::string>& settings) {
+  if (const std::string user = client.principal(); user.empty() || user == "User:ANONYMOUS") return;
+  std::string headers = program_variable(settings, "OTEL_EXPORTER_OTLP_TRACES_HEADERS").value_or("");
+  if (headers.empty()) headers = program_variable(settings, "OTEL_EXPORTER_OTLP_HEADERS").value_or("");
+  if (!has_resource_attribute(lower_cased(headers), "authorization"))
+    notes.note(
+        fmt::format("warning: --traces has no login, so a gateway with authentication refuses the program's spans; set "
+                    "OTEL_EXPORTER_OTLP_HEADERS=authorization=Bearer%20SECRET, for a user with --produce {}",
+                    telemetry::log_topic(service)));
+}
 
 ProgramTelemetry::ProgramTelemetry(const Client& client, Options options) : options_(std::move(options)) {
   if (!options_.logs) return;
@@ -47,10 +66,7 @@ ProgramTelemetry::~ProgramTelemetry() = default;
 Result<void> ProgramTelemetry::start() { return capture_ ? capture_->start() : Result<void>(); }
 
 ChildProcess::Additions ProgramTelemetry::additions(const std::map<std::string, std::string>& settings) const {
-  const auto given = [&](const char* name) -> std::optional<std::string> {
-    if (const char* const set = std::getenv(name)) return set;
-    return settings.contains(name) ? std::optional(settings.at(name)) : std::nullopt;
-  };
+  const auto given = [&](const char* name) { return program_variable(settings, name); };
   ChildProcess::Additions added;
   if (capture_) {
     added.prepare = [this] { capture_->redirect(); };

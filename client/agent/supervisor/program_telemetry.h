@@ -1,5 +1,5 @@
 // The flags `--logs` and `--traces` of `sluice service run`. Without them, this class does nothing.
-// Owner: the verb. It closes its client before it destroys this object.
+// Owner: a copy. Its supervisor closes the client before it destroys this object.
 #pragma once
 
 #include <sluice/client.h>
@@ -8,11 +8,17 @@
 #include <memory>
 #include <string>
 
+#include "client/agent/notes.h"
 #include "client/agent/process/child_process.h"
 
 namespace sluice::agent {
 
 class OutputCapture;
+
+/// Warns if the client has a login, and the program's SDK has none, because most SDKs drop refused spans in silence. The
+/// SDK does not get our secret, since its endpoint may belong to somebody else.
+void warn_of_refused_spans(const Notes& notes, const Client& client, const std::string& service,
+                           const std::map<std::string, std::string>& settings);
 
 class ProgramTelemetry {
  public:

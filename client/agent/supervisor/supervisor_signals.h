@@ -16,14 +16,18 @@ class SupervisorSignals {
     Meaning meaning = Meaning::nothing;
     int number = 0;
     pid_t sender = 0;
+    bool from_terminal = false;  ///< a program in the foreground has got it, too
   };
 
-  SupervisorSignals();
-  Signal await(std::chrono::milliseconds limit) const;
+  /// With `in_foreground`, the program runs in our place, and job control applies to both.
+  explicit SupervisorSignals(bool in_foreground);
+  /// `keeper` is that of such a program.
+  Signal await(std::chrono::milliseconds limit, pid_t keeper) const;
 
  private:
   Meaning meaning_of(const siginfo_t& info) const;
 
+  const bool in_foreground_;
   sigset_t awaited_{};
   bool ends_with_terminal_ = false;
 };

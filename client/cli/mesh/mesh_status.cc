@@ -111,7 +111,7 @@ std::string mesh_survey_text(const Session& session, const MeshSurvey& survey, b
         findings +=
             fmt::format("{} of '{}' is outside the mesh: it is {} at {}\n", visible(one.id), visible(name),
                         state_name(one.state), address_text(one.endpoints.front().host, one.endpoints.front().port));
-    findings += idle_in_mesh_text(service.instances);
+    findings += agent_reports_text(service.instances);
     if (const std::string why = uncalled_text(visible(name), service); !why.empty()) findings += why + "\n";
   }
   if (rows.empty()) return mesh_ca_text(session, survey.state);

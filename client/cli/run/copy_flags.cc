@@ -63,8 +63,9 @@ int read_copy_time(const Session& session, std::string_view flag, const std::opt
   return kDone;
 }
 
-int check_copy_ports(const Session& session, const RegisterOptions& first, int copies) {
-  std::set<int> ports{first.port, port_number(agent::port_in_check(first.check_path)).value_or(0)};
+int check_copy_ports(const Session& session, const RegisterOptions& first, const agent::MeshPlan& mesh, int copies) {
+  std::set<int> ports{first.port, mesh.mesh_port, mesh.metrics_port,
+                      port_number(agent::port_in_check(first.check_path)).value_or(0)};
   for (const Endpoint& endpoint : first.endpoints) ports.insert(endpoint.port);
   ports.erase(0);
   for (const int port : ports) {
@@ -72,24 +73,32 @@ int check_copy_ports(const Session& session, const RegisterOptions& first, int c
     const std::string need = fmt::format("{} copies need the ports {} to {}", copies, port, last);
     if (last > UINT16_MAX) return session.misused(need + ", and ports end at 65535", "begin with a lower port");
     if (const auto next = ports.upper_bound(port); next != ports.end() && *next <= last)
-      return session.misused(fmt::format("{}, and another flag names {}", need, *next),
-                             fmt::format("keep the ports of --port, --endpoint and --check {} apart", copies));
+      return session.misused(
+          fmt::format("{}, and another flag names {}", need, *next),
+          fmt::format("keep the ports of {} {} apart",
+                      mesh.mode == agent::Mode::envoy ? "all flags" : "--port, --endpoint and --check", copies));
+    for (const auto& upstream : mesh.upstreams)
+      if (upstream.port > port && upstream.port <= last)
+        return session.misused(fmt::format("{}, and --upstream names {}", need, upstream.port),
+                               "choose a port outside that range");
   }
   return kDone;
 }
 
 }  // namespace
 
-std::optional<CopyPlan> plan_copies(const Session& session, const RunFlags& given, RegisterOptions first) {
+std::optional<CopyPlan> plan_copies(const Session& session, const RunFlags& given, const agent::MeshPlan& mesh,
+                                    RegisterOptions first) {
   constexpr std::int64_t kFastestPaceMs = 100;
   CopyPlan plan;
   ScalingRules& rules = plan.rules;
-  if (read_copy_range(session, given, rules) != kDone || check_copy_ports(session, first, rules.most) != kDone ||
+  if (read_copy_range(session, given, rules) != kDone || check_copy_ports(session, first, mesh, rules.most) != kDone ||
       read_copy_time(session, "--grace", given.grace, 0, plan.grace) != kDone ||
       read_copy_time(session, "--scale-up-every", given.scale_up_every, kFastestPaceMs, rules.up_every) != kDone ||
       read_copy_time(session, "--scale-down-every", given.scale_down_every, kFastestPaceMs, rules.down_every) != kDone)
     return std::nullopt;
-  plan.has_random_ids = first.id.empty() && first.port == 0 && first.endpoints.empty();
+  plan.in_foreground = !given.instances;
+  plan.has_random_ids = !plan.in_foreground && first.id.empty() && first.port == 0 && first.endpoints.empty();
   if (plan.has_random_ids) first.id = fmt::format("{}-{:08x}", first.name, std::random_device()());
   plan.first = std::move(first);
   return plan;

@@ -32,9 +32,8 @@ int read_mode(const Session& session, const RunFlags& given, MeshPlan& plan) {
     return session.misused("--mesh-dir needs --mesh", "add --mesh envoy, grpc or files");
   if (!given.mesh)
     return plan.is_sidecar ? session.misused("COMMAND is required", "`sluice service run --help` explains it") : kDone;
-  if (given.instances)
-    return session.misused("--instances does not work with --mesh",
-                           "start one `sluice service run` for each copy, with its own ports");
+  if (given.instances && plan.is_sidecar)
+    return session.misused("--instances needs a program", "name it behind --, or start one sidecar for each copy");
   if (!has_envoy && !given.check.empty())
     return session.misused(
         fmt::format("--check does not work with --mesh {}, because the program admits only its callers", *given.mesh),
@@ -51,13 +50,14 @@ int read_mode(const Session& session, const RunFlags& given, MeshPlan& plan) {
 
 int read_directory(const Session& session, const RunFlags& given, MeshPlan& plan) {
   if (given.mesh_dir) {
+    const std::size_t longest = MeshDirectory::kLongestPath - (given.instances ? std::string_view("/255").size() : 0);
     std::error_code error;
     plan.directory = (std::filesystem::absolute(*given.mesh_dir, error) / "").lexically_normal().parent_path();
     if (given.mesh_dir->empty() || error)
       return session.misused("--mesh-dir names no directory", "for example --mesh-dir /run/mesh");
-    if (plan.mode != Mode::files && plan.directory.size() > MeshDirectory::kLongestPath)
+    if (plan.mode != Mode::files && plan.directory.size() > longest)
       return session.misused(fmt::format("--mesh-dir is too long for a Unix socket: {} has more than {} bytes",
-                                         visible(plan.directory), MeshDirectory::kLongestPath),
+                                         visible(plan.directory), longest),
                              "choose a shorter path, such as /run/mesh");
   }
   if (plan.mode != Mode::grpc || plan.is_sidecar) return kDone;

@@ -36,6 +36,7 @@ std::vector<Flag> mesh_flags(RunFlags& given);
 std::optional<agent::MeshPlan> plan_mesh(const Session& session, const RunFlags& given,
                                          const RegisterOptions& instance);
 /// Without --instances the plan has one copy.
-std::optional<agent::CopyPlan> plan_copies(const Session& session, const RunFlags& given, RegisterOptions first);
+std::optional<agent::CopyPlan> plan_copies(const Session& session, const RunFlags& given, const agent::MeshPlan& mesh,
+                                           RegisterOptions first);
 
 }  // namespace sluice::cli

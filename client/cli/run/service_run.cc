@@ -1,7 +1,6 @@
 // `sluice service run`: starts a program with its configuration, and registers it while it runs.
-#include "client/agent/mesh/agent.h"
+#include "client/agent/mesh/membership.h"
 #include "client/agent/process/note_queue.h"
-#include "client/agent/supervisor/single_program.h"
 #include "client/agent/supervisor/supervisor.h"
 #include "client/cli/run/run_flags.h"
 
@@ -17,26 +16,20 @@ int with_queued_notes(Session& session, const std::function<int()>& work) {
   return status;
 }
 
-int run_alone(Session& session, const agent::RunOptions& options, RegisterOptions instance, agent::Agent* mesh) {
-  const auto client = session.connect({}, options.cache_dir);
-  return client ? agent::run_single_program(session, options, *client, std::move(instance), mesh) : kFailed;
-}
-
-int run_in_mesh(Session& session, const agent::RunOptions& options, const agent::MeshPlan& plan) {
-  session.warns = true;
-  agent::Agent mesh(session, options, plan);
-  RegisterOptions instance = options.instance;
-  const int status = mesh.prepare(instance);
-  return status == kDone ? run_alone(session, options, std::move(instance), &mesh) : status;
-}
-
-int run_copies(Session& session, const agent::RunOptions& options, const agent::CopyPlan& plan) {
+int run_copies(Session& session, const agent::RunOptions& options, const agent::CopyPlan& plan,
+               const agent::MeshPlan& mesh_plan) {
   agent::CopyRoom room;
   const auto broker = session.choose_broker();
   const int missing = room.claim(session, options, plan, broker ? std::optional(broker->text) : std::nullopt);
   if (missing != kDone) return missing;
+  std::optional<agent::Membership> mesh;
+  if (options.mesh) {
+    session.warns = true;
+    if (const int status = mesh.emplace(session, options, mesh_plan).prepare(plan.rules.most); status != kDone)
+      return status;
+  }
   const auto client = session.connect({}, options.cache_dir);
-  return client ? agent::supervise_copies({session, options, plan, room, *client}) : kFailed;
+  return client ? agent::supervise_copies({session, options, plan, room, *client}, mesh ? &*mesh : nullptr) : kFailed;
 }
 
 int run_service(Session& session, const RunFlags& given) {
@@ -45,11 +38,10 @@ int run_service(Session& session, const RunFlags& given) {
   if (given.name.empty()) return session.misused("the name is empty", "name the service before the flags");
   const auto mesh = plan_mesh(session, given, options->instance);
   if (!mesh) return kUsage;
-  const auto plan = plan_copies(session, given, options->instance);
+  const auto plan = plan_copies(session, given, *mesh, options->instance);
   if (!plan) return kUsage;
-  if (given.instances) return with_queued_notes(session, [&] { return run_copies(session, *options, *plan); });
-  if (given.mesh) return with_queued_notes(session, [&] { return run_in_mesh(session, *options, *mesh); });
-  return run_alone(session, *options, options->instance, nullptr);
+  const auto run = [&] { return run_copies(session, *options, *plan, *mesh); };
+  return given.instances || given.mesh ? with_queued_notes(session, run) : run();
 }
 
 }  // namespace
@@ -61,7 +53,7 @@ Command service_run_verb(Session& session) {
   verb.summary = "start a program with its configuration, and register it while it runs";
   verb.details = {
       "The program gets its settings as variables, as `sluice config get --format env` prints them. A variable that is "
-      "set already keeps its value. The instance is up as soon as the program runs, or with --check when that passes.",
+      "set already keeps its value. The instance is up when the program listens at --port, or when --check passes.",
       "SIGTERM drains the instance, and goes to the program after --drain seconds. Other signals go there at once. The "
       "exit status is the program's. The processes that it leaves behind get SIGTERM, and later SIGKILL.",
       "With --on-change restart, a change of the settings ends the program in the same way, and starts it with the new "

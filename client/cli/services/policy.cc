@@ -10,6 +10,7 @@
 #include "client/cli/owners/hand_changes.h"
 #include "client/cli/services/service.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/agent_marks.h"
 
 namespace sluice::cli {
 namespace {
@@ -130,18 +131,24 @@ std::string uncalled_text(const std::string& name, const ServiceSnapshot& servic
                          : "they use plaintext, and an instance with only a `mesh` endpoint takes none");
 }
 
-std::string idle_in_mesh_text(const std::vector<Instance>& instances) {
+std::string agent_reports_text(const std::vector<Instance>& instances) {
   std::string text;
   for (const Instance& one : instances) {
+    const std::size_t before = text.size();
+    for (const auto& [mark, words] : {std::pair<const char*, const char*>(kCrashesMeta, "is in a crash loop"),
+                                      std::pair<const char*, const char*>(kWaitsMeta, "is not ready")})
+      if (const auto found = one.meta.find(mark); found != one.meta.end())
+        text +=
+            fmt::format("{} of '{}' {}: {}\n", visible(one.id), visible(one.service), words, visible(found->second));
     if (called_endpoint(one, true) == nullptr) continue;
-    if (one.state == InstanceState::draining && one.drain_reason.empty())
+    const bool has_reason = text.size() != before;
+    if (!has_reason && one.state == InstanceState::draining && one.drain_reason.empty())
       text += fmt::format("{} of '{}' has drained itself: its program stops, or fails a check; its agent logs which\n",
                           visible(one.id), visible(one.service));
     if (one.state == InstanceState::starting)
-      text += fmt::format("{} of '{}' is starting until its program {} at port {}; its agent logs the reason\n",
-                          visible(one.id), visible(one.service),
-                          called_endpoint(one, false) != nullptr ? "is ready" : "speaks the mesh's TLS",
-                          one.endpoints.front().port);
+      text += fmt::format(
+          "{} of '{}' is starting until its program {} at port {}\n", visible(one.id), visible(one.service),
+          called_endpoint(one, false) != nullptr ? "is ready" : "speaks the mesh's TLS", one.endpoints.front().port);
   }
   return text;
 }

@@ -31,8 +31,8 @@ MeshCensus mesh_census(const ServiceSnapshot& service);
 bool concerns_mesh(const ServiceSnapshot& service);
 /// Says why agents and gateways can't call some instances that are up. It is empty if they can call all.
 std::string uncalled_text(const std::string& name, const ServiceSnapshot& service);
-/// Has a line for each instance of the mesh that its agent keeps from calls.
-std::string idle_in_mesh_text(const std::vector<Instance>& instances);
+/// Has a line for each instance that its agent keeps from calls, with the agent's reason.
+std::string agent_reports_text(const std::vector<Instance>& instances);
 /// The consequences that a person should know before the service gets the policy `after`.
 std::vector<std::string> policy_warnings(const std::string& name, ServiceSnapshot service, const ServicePolicy& after);
 

@@ -172,7 +172,7 @@ int show_service(Session& session, const ServiceReadOptions& given) {
                        {"servers", ordered_json::array()},
                        {"subjects", subjects_json(*subjects)}};
   for (const Instance& instance : catalog->instances) json["instances"].push_back(instance_json(instance));
-  std::string text = instances_table(session, catalog->instances) + idle_in_mesh_text(catalog->instances);
+  std::string text = instances_table(session, catalog->instances) + agent_reports_text(catalog->instances);
   for (const Instance& one : catalog->instances)
     if (!one.drain_reason.empty())
       text += fmt::format("{} is draining: {}\n", visible(one.id), visible(one.drain_reason));
