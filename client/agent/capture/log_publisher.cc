@@ -109,10 +109,8 @@ void LogPublisher::publish(std::vector<LogParcel>& parcels) {
       continue;
     }
     const std::lock_guard lock(mutex_);
-    if (const auto now = std::chrono::steady_clock::now(); !outcome)
-      loss_shown_until_ = now + kLossIsShownFor;
-    else if (now >= loss_shown_until_)
-      refusal_.clear();
+    is_refused_ = false;
+    if (!outcome) loss_shown_until_ = std::chrono::steady_clock::now() + kLossIsShownFor;
     buffer_.settle(parcels[nth]);
     changed_.notify_all();
   }
@@ -131,11 +129,12 @@ void LogPublisher::report(const Error& why) {
   note_briefly(fmt::format("the program's lines do not reach {}: {}", topic_, reason));
   const std::lock_guard lock(mutex_);
   refusal_ = reason;
+  is_refused_ = true;
 }
 
 std::string LogPublisher::refusal() {
   const std::lock_guard lock(mutex_);
-  return refusal_;
+  return is_refused_ || std::chrono::steady_clock::now() < loss_shown_until_ ? refusal_ : "";
 }
 
 }  // namespace sluice::agent

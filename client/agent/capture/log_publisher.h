@@ -45,7 +45,7 @@ class LogPublisher {
   LogBuffer buffer_;
   std::string refusal_;
   std::chrono::steady_clock::time_point loss_shown_until_;  ///< a success brings no dropped line back
-  bool hurries_ = false, stops_ = false;
+  bool is_refused_ = false, hurries_ = false, stops_ = false;
   std::thread thread_;
 };
 

@@ -5,6 +5,8 @@
 
 #include <filesystem>
 
+#include "protocol/platform/agent_marks.h"
+
 namespace sluice::agent {
 namespace {
 
@@ -97,6 +99,7 @@ void Agent::step(KeptRegistration& registration) {
   if (service_) service_->step(registration.key());
   is_up_ = health_ && health_->step(service_ ? service_->host() : "") && (!service_ || service_->settle_policy());
   if (is_up_ && service_) service_->warn_of_plaintext();
+  if (service_) registration.mark(kUnreachableMeta, is_up_ ? service_->unreachable() : "");
   was_up_ |= is_up_;
 }
 

@@ -7,7 +7,7 @@
 namespace sluice::agent {
 namespace {
 
-constexpr std::chrono::seconds kWaitForPolicy{2}, kWritePolicyAgain{5};
+constexpr std::chrono::seconds kWaitForPolicy{2}, kWritePolicyAgain{5}, kLongestSettlePause{30};
 constexpr std::chrono::milliseconds kLookAtWriteEvery{10};
 constexpr char kAllInside[] = "all instances are in the mesh";
 
@@ -47,7 +47,6 @@ void OwnService::step(const std::string& key) {
   is_off_ = now.policy.mesh == MeshPolicy::off;
   is_plaintext_ = is_listed_ && !now.tls();
   has_warned_ &= is_plaintext_;
-  if (!is_plaintext_) unreachable_.clear();
   wanted_.reset();
   if (!is_listed_ || now.policy.mesh != MeshPolicy::unset || std::ranges::any_of(now.instances, is_plain_instance))
     return;
@@ -63,7 +62,11 @@ void OwnService::take_answer() {
   if (!is_overtaken && !std::exchange(has_complained_, true))
     notes_.note("cannot store the policy --mesh on, and goes on trying: " + visible(written.error().message));
   // The new policy reaches us in a moment.
-  write_at_ = Steady::now() + (is_overtaken && !service_.stale() ? std::chrono::seconds(1) : kWritePolicyAgain);
+  write_at_ = Steady::now() + (is_overtaken ? std::chrono::seconds(1) : kWritePolicyAgain);
+  if (!wanted_ || !wanted_->settles_mesh) return;
+  // This agent hears of no change, so it has to ask again.
+  settle_pause_ = std::min(2 * settle_pause_, kLongestSettlePause);
+  write_at_ = written ? Steady::time_point::max() : Steady::now() + settle_pause_;
 }
 
 bool OwnService::settle_policy() {
@@ -75,15 +78,13 @@ bool OwnService::settle_policy() {
 }
 
 void OwnService::warn_of_plaintext() {
-  // The program may have started again at another address.
-  if (!is_plaintext_ || (!unreachable_.empty() && bind_error(host_, plan_.port) != 0)) unreachable_.clear();
+  // It checks each time, because the program may have started again at another address.
+  const bool is_missed = is_plaintext_ && plan_.mode == Mode::envoy && bind_error(host_, plan_.port) == 0;
+  unreachable_ = is_missed ? "nothing listens at " + address_text(host_, plan_.port) : "";
   if (!is_plaintext_ || std::exchange(has_warned_, true)) return;
   std::string harm;
-  if (plan_.mode != Mode::envoy)
-    harm = ", and this instance gets no calls";
-  else if (bind_error(host_, plan_.port) == 0)
-    unreachable_ = "nothing listens at " + address_text(host_, plan_.port);
-  if (!unreachable_.empty()) harm = ", and cannot reach this instance, because " + unreachable_;
+  if (plan_.mode != Mode::envoy) harm = ", and this instance gets no calls";
+  if (is_missed) harm = ", and cannot reach this instance, because " + unreachable_;
   if (is_off_ || !harm.empty())
     notes_.note(
         fmt::format("warning: {1}, so its callers use plaintext{2}; `sluice service policy {0} --mesh on` sends all "

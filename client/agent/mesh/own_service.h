@@ -39,6 +39,7 @@ class OwnService {
   std::optional<Pending<std::uint64_t>> writing_;
   std::optional<Steady::time_point> wait_until_;
   Steady::time_point write_at_;
+  std::chrono::seconds settle_pause_{1};
   bool is_listed_ = false, is_off_ = false, is_plaintext_ = false, has_warned_ = false, has_complained_ = false;
 };
 

@@ -165,6 +165,7 @@ void ProgramCopy::stop_program(Time now) {
 void ProgramCopy::report() {
   const std::string own = crashes_.report();
   registration_->mark(kCrashesMeta, own.empty() ? ingress_.crash_loop() : own);
+  if (telemetry_) registration_->mark(kLogsRefusedMeta, telemetry_->refusal());
   registration_->mark(kWaitsMeta, ingress_.obstacle());
 }
 

@@ -93,6 +93,8 @@ void ProgramTelemetry::program_failed(const std::string& problem) {
   if (capture_) capture_->add_last_line(problem, true);
 }
 
+std::string ProgramTelemetry::refusal() const { return capture_ ? capture_->refusal() : ""; }
+
 void ProgramTelemetry::flush(std::chrono::milliseconds limit) {
   if (capture_) capture_->flush(limit);
 }

@@ -39,6 +39,8 @@ class ProgramTelemetry {
   void program_ended(int status);
   void program_failed(const std::string& problem);
   void flush(std::chrono::milliseconds limit);
+  /// Why the broker refuses the lines; empty: it does not.
+  std::string refusal() const;
 
  private:
   const Options options_;
