@@ -128,7 +128,9 @@ std::string Course::try_to_pass(const Sight& sight, SteadyTime now, Orders& orde
       return seen.fresh.unanswered != 0 ? "answers are missing for " + count_of(seen.fresh.unanswered, "call")
                                         : "the failures may be chance: " + figures_of(seen) +
                                               (seen.fresh.refused == 0 ? "" : ". " + refusals_of(seen));
-    calls = std::max(calls, seen.since(before_step_[source]).fresh.calls);
+    // A scanner's 404s don't show that the version works.
+    const Tally step = seen.since(before_step_[source]).fresh;
+    calls = std::max(calls, step.calls - step.refused);
     if (seen.fresh.calls > busiest.fresh.calls) busiest = seen;
   }
   if (calls < rules_.min_calls)
@@ -165,7 +167,7 @@ void Course::warn(const Findings& findings, Orders& orders) {
   bool has_calls = false;
   for (const auto& [source, seen] : findings) {
     const Comparison step = seen.since(before_step_[source]);
-    has_calls |= step.fresh.calls != 0;
+    has_calls |= step.fresh.calls != step.fresh.refused;
     if (is_far_from_weight(step, rollout_.percent) && warned_.insert(source).second)
       orders.notes.push_back(
           fmt::format("{} has {} of {} calls in {}, which is far from {} %; clients of Consul and DNS ignore splits, "

@@ -108,6 +108,7 @@ class Driver {
     std::string command;
     if (count_fresh(task_.version, row_.instances()) == 0)
       for (const std::string& word : task_.deploy) command += shell_word(word) + " ";
+    if (!command.empty()) command = fmt::format("{} {}", fmt::join(variables(), " "), command);
     const bool needs_start = command.empty() && count_fresh(task_.version, row_.instances()) == 0;
     return fmt::format(
         "{}to give {} all calls without steps, {}run: {}{}sluice service route {} --split {}=100",
@@ -250,7 +251,7 @@ class Driver {
   std::string abort_advice() const { return fmt::format("`sluice rollout {} --abort` goes back", task_.service); }
   std::vector<std::string> variables() const {
     return {"SLUICE_ROLLOUT_SERVICE=" + task_.service, "SLUICE_ROLLOUT_VERSION=" + task_.version,
-            fmt::format("SLUICE_ROLLOUT_PERCENT={}", row_.rollout()->percent)};
+            fmt::format("SLUICE_ROLLOUT_PERCENT={}", row_.rollout() ? row_.rollout()->percent : 0U)};
   }
   SplitRow::Seams seams() {
     return {[this] { return lookup_.client.admin().catalog(task_.service, lookup_.timeout).get(); },

@@ -110,6 +110,13 @@ TEST_F(RolloutCourse, ASlowStartWaitsButACrashLoopGoesBack) {
   EXPECT_EQ(run(1s), "0 back");
 }
 
+TEST_F(RolloutCourse, RefusedCallsAloneDoNotPassAStep) {
+  calls_a_second = 0;
+  run(5s);
+  sight.findings["log"] = {{.calls = 500, .refused = 500}, {.calls = 9'500, .refused = 9'500}};
+  EXPECT_EQ(run(1h), "5 undecided");
+}
+
 TEST_F(RolloutCourse, ManyGoodCallsDoNotHideACollapse) {
   ASSERT_EQ(run(5min), "50");
   sight.findings["log"].fresh.calls += 1'000'000;

@@ -85,8 +85,9 @@ class RolloutEnds(RolloutTest):
         Rollout(self, deploy, "1.4.2").ends(1, "run: sluice service route orders --split 1.4.2=100")
         self.ok("service", "remove", "orders", "v1.4.2")
         line = Rollout(self, deploy, "1.4.2").ends(1).err.partition("run: ")[2]
+        self.assertIn("SLUICE_ROLLOUT_VERSION=1.4.2 ", line)
         for command in line.split("&&"):
-            self.ok(*shlex.split(command)[1:])
+            self.ok(*shlex.split(command.partition("sluice ")[2]))
         self.assertEqual((self.split(), self.states("orders")), ("1.4.2=100, *=0", {"again": "up"}))
 
     def test_a_misspelled_version_gets_no_calls(self):
