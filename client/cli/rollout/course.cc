@@ -6,6 +6,7 @@
 
 #include "client/cli/base/terminal.h"
 #include "client/cli/services/shares.h"
+#include "protocol/platform/agent_marks.h"
 
 namespace sluice::cli::rollout {
 namespace {
@@ -153,7 +154,11 @@ std::string Course::try_to_raise(const Sight& sight, SteadyTime now, Orders& ord
     return {};
   }
   if (!sight.is_deployed) return "the command that deploys has not ended";
-  const std::size_t needed = (old_count_ * *next + 99) / 100, up = count_fresh(rollout_.version, sight.instances);
+  const std::size_t needed = (old_count_ * *next + 99) / 100;
+  // An agent gives up waiting for its program's port after some minutes, and then only its mark tells.
+  const auto up = static_cast<std::size_t>(std::ranges::count_if(sight.instances, [&](const Instance& one) {
+    return one.version == rollout_.version && one.state == InstanceState::up && !one.meta.contains(kWaitsMeta);
+  }));
   if (up < needed)
     return fmt::format("{} % needs {} of {}, but {} {} up", *next, count_of(needed, "instance"), rollout_.version, up,
                        up == 1 ? "is" : "are") +

@@ -106,6 +106,8 @@ TEST_F(RolloutCourse, ASlowStartWaitsButACrashLoopGoesBack) {
   sight.instances.back().meta[kWaitsMeta] = "nothing listens";
   EXPECT_EQ(run(5min), "0");
   EXPECT_NE(notes.find("(new: nothing listens)"), std::string::npos);
+  sight.instances.back().state = InstanceState::up;
+  EXPECT_EQ(run(5s), "0") << "it still does not listen";
   sight.instances.back().meta[kCrashesMeta] = "exit status 1";
   EXPECT_EQ(run(1s), "0 back");
 }
