@@ -158,7 +158,7 @@ def in_browser(broker: process.Broker, page: Any, note: Note) -> None:
 
     for view, running, gone, job, bound in (("", "1 of 1 up", "no instance", "job 1: a service without an instance is a problem", 5),
                                             ("services", "orders-1", "1 down", "job 10: a killed instance is gone", 4)):
-        program = subprocess.Popen(sluice(broker, "service", "run", "orders", "--port", "1", "--cache-dir", "", "--", "sleep", "600"))
+        program = subprocess.Popen(sluice(broker, "service", "run", "orders", "--endpoint", "http=1", "--cache-dir", "", "--", "sleep", "600"))
         page.open(address + "services", "orders-1")
         page.open(address + view)
         page.sees(running, without=["no instance"])

@@ -151,7 +151,7 @@ def withdrawals(broker: process.Broker, note: Note) -> None:
             return time.perf_counter() - begun
 
         program = subprocess.Popen([servers.BUILD / "sluice", "--broker", f"127.0.0.1:{broker.native_port}", "service", "run", "run",
-                                    "--port", "1", "--cache-dir", "", "--", "sleep", "600"])
+                                    "--endpoint", "http=1", "--cache-dir", "", "--", "sleep", "600"])
         seconds_until("run", True)
         program.kill()
         note("a killed `service run` is withdrawn", "s", 1.2, seconds_until("run", False))
@@ -209,7 +209,7 @@ def idle(broker: process.Broker, note: Note) -> None:
         return time.clock_gettime(~broker.process.pid << 3 | 2)  # Linux's clock of that process's CPU time
 
     programs = [subprocess.Popen([servers.BUILD / "sluice", "--broker", f"127.0.0.1:{broker.native_port}", "service", "run", f"s{nth // 2}",
-                                  "--port", str(1 + nth), "--cache-dir", "", "--", "sleep", "600"]) for nth in range(20)]
+                                  "--endpoint", f"http={1 + nth}", "--cache-dir", "", "--", "sleep", "600"]) for nth in range(20)]
     time.sleep(2)
     before = busy_s()
     time.sleep(IDLE_S)

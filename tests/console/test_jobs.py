@@ -134,7 +134,7 @@ class ByMouse(PageTest):
         self.assertEqual((self.page.clicks, self.page.find("tbody a").text), (1, "orders"))
 
     def test_10_which_instances_are_up(self):
-        program = self.start("service", "run", "orders", "--port", "8081", "--version", "2.0.0", "--", "sleep", "600")
+        program = self.start("service", "run", "orders", "--endpoint", "http=8081", "--version", "2.0.0", "--", "sleep", "600")
         self.open()
         self.page.click("Services")
         self.page.sees("orders-8081", "1.4.2 (2), 1.5.0 (1), 2.0.0 (1)")

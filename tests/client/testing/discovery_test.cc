@@ -102,6 +102,17 @@ TEST_F(DiscoveryTest, AnInstanceIsPickedOnlyWhileItIsUp) {
   EXPECT_TRUE(states_.become({})) << "the last handle deregisters";
 }
 
+TEST_F(DiscoveryTest, AnInstanceChangesItsMetadata) {
+  const auto self = *client_.register_service({.name = "orders", .meta = {{"a", "1"}, {"b", "2"}}}).get();
+  EXPECT_EQ(self.set_meta("a", "\n").error().code, ErrorCode::invalid_argument);
+  for (const auto& [name, value] : std::map<std::string, std::string>{{"a", ""}, {"c", "3"}}) {
+    ASSERT_TRUE(self.set_meta(name, value));
+    ASSERT_TRUE(self.up().get());  // it follows the change
+  }
+  EXPECT_EQ(client_.admin().catalog("orders").get()->instances.at(0).meta,
+            (std::map<std::string, std::string>{{"b", "2"}, {"c", "3"}}));
+}
+
 TEST_F(DiscoveryTest, ARolloutIsWrittenOnlyAtTheExpectedRevision) {
   const sluice::Admin admin = client_.admin();
   sluice::RouteWrite write{{{"2", 25}}, sluice::RolloutState{"2", 25, UINT64_MAX, 1, {{"1.*", 3}}}, 0};

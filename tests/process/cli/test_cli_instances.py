@@ -12,13 +12,17 @@ from copies import STAYS, TELLS, CopiesTest, Start, await_note, is_gone, next_li
 
 class Copies(CopiesTest):
     def test_each_copy_has_its_number_ports_instance_and_log(self):
-        process = self.supervise("--instances 2 --port 8080 --endpoint metrics=9100 --logs --traces",
+        port, sockets = self.ports_in_a_row(2)
+        ids = f"mailer-{port}", f"mailer-{port + 1}"
+        for one in sockets:
+            one.listen()
+        process = self.supervise(f"--instances 2 --port {port} --endpoint metrics=9100 --logs --traces",
                                  'echo "$OTEL_RESOURCE_ATTRIBUTES" >&2; ' + STAYS, PORT="1", SLUICE_INSTANCE="9")
-        self.assertEqual([(one.number, one.port) for one in starts(process, 2)], [(0, "8080"), (1, "8081")])
-        self.await_states("mailer", {"mailer-8080": "up", "mailer-8081": "up"})
+        self.assertEqual([(one.number, one.port) for one in starts(process, 2)], [(0, str(port)), (1, str(port + 1))])
+        self.await_states("mailer", dict.fromkeys(ids, "up"))
         shown = self.ok("service", "show", "mailer", "-o", "json").json()["instances"]
-        self.assertEqual([[at["port"] for at in one["endpoints"]] for one in shown], [[8080, 9100], [8081, 9101]])
-        wanted = {(name, f"service.instance.id={name}") for name in ("mailer-8080", "mailer-8081")}
+        self.assertEqual([[at["port"] for at in one["endpoints"]] for one in shown], [[port, 9100], [port + 1, 9101]])
+        wanted = {(name, f"service.instance.id={name}") for name in ids}
         wait_until(lambda: wanted <= {(line["instance"], line["message"]) for line in self.run_cli("logs", "mailer", "-o", "json").json_lines()},
                    "each copy has its log")
         self.end(process)
@@ -43,7 +47,7 @@ class Copies(CopiesTest):
         self.refused(*words_of("--instances 2 --port 80 --check tcp:x"), says=["cannot register"])
 
     def test_two_supervisors_share_no_instance(self):
-        for flags in ("", "", "--port 8080"):
+        for flags in ("", "", "--endpoint http=8080"):
             starts(self.supervise("--instances 2 " + flags), 2)
         self.refused(*words_of("--instances 2 --port 8081"), says=["mailer-8081", "another --port"])
         self.await_copies(*["up"] * 6)
@@ -61,7 +65,32 @@ class Copies(CopiesTest):
         self.end(process)
 
 
+class Ports(CopiesTest):
+    def test_an_instance_waits_for_its_port_but_not_for_ever_if_it_is_alone(self):
+        port, sockets = self.ports_in_a_row(3)
+        sockets[0].listen()
+        self.supervise(f"--instances 2 --port {port}")
+        wait_until(lambda: f"nothing listens at the port {port + 1}" in self.run_cli("service", "show", "mailer").out.decode(), "it tells the reason")
+        await_note(self.start("service", "run", "alone", "--port", str(port + 2), "--", "sleep", "600"), "gets calls from now on")
+        self.await_states("alone", {f"alone-{port + 2}": "up"})
+        self.await_copies("up", "starting")
+        sockets[1].listen()
+        self.await_copies("up", "up")
+        wait_until(lambda: b"nothing listens" not in self.ok("service", "show", "mailer").out, "the reason is gone")
+
+
 class Restarts(CopiesTest):
+    def test_the_crash_loop_of_one_copy_is_a_problem_until_its_repair(self):
+        def is_problem():
+            return b"an instance of 'mailer' is in a crash loop" in self.run_cli("status").out
+        process = self.supervise("--instances 2 --id m", 'test "$SLUICE_INSTANCE$POOL" != 1 || exit 3; exec sleep 600')
+        await_note(process, "it starts again in 4 seconds")
+        wait_until(is_problem, "the status names the service")
+        self.assertIn("m-1 of 'mailer' is in a crash loop: exit status 3", self.ok("service", "show", "mailer").lines())
+        self.set_pool(1)
+        wait_until(lambda: not is_problem(), "the problem ends", 2 * LIMIT_S, pause_s=1)
+        self.assertEqual(self.states("mailer"), {"m-0": "up", "m-1": "up"})
+
     def test_a_crash_loop_is_a_problem_until_new_settings_cure_it(self):
         process = self.supervise("--instances 1", 'test -z "$POOL" || exec sleep 600')
         for pause in ("1 second", "2 seconds"):

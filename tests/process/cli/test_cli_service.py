@@ -11,7 +11,7 @@ from broker import wait_until
 from cli import OnTerminal, binary
 from consul import ConfigTest
 
-RUN = ("service", "run", "orders", "--port", "8080")
+RUN = ("service", "run", "orders", "--endpoint", "http=8080")  # --port would wait for a listener
 WAITS = ("--", "sh", "-c", 'trap "exit 7" TERM; echo "$DB_POOL"; read -r line')
 
 
@@ -129,7 +129,7 @@ class Run(ConfigTest):
         self.assertEqual(process.wait(60), 128 + signal.SIGALRM)
 
     def test_a_check_decides(self):
-        self.run_waiting("--check", "/health", "--endpoint", "metrics=9100")
+        self.start(*RUN[:3], "--port", "8080", "--check", "/health", "--endpoint", "metrics=9100", *WAITS, stdin=subprocess.PIPE).stdout.readline()
         wait_until(lambda: [one["status"] for one in self.ok("service", "show", "orders", "-o", "json").json()["instances"][0]["checks"]]
                    == ["passing", "starting"], "the program runs, and its check has not passed")
         self.assertEqual(self.states("orders"), {"orders-8080": "starting"})

@@ -4,7 +4,7 @@ import subprocess
 import time
 
 from cli import LIMIT_S, binary
-from mesh_agents import OFTEN, SLEEP, AgentTest, becomes, recipes, says
+from mesh_agents import OFTEN, AgentTest, becomes, recipes, says
 from meshes import with_lifetime
 
 GRPC, LEDGER = recipes("python")
@@ -59,8 +59,7 @@ class Admission(RecipeTest):
 
     def test_the_policy_turns_on_after_the_last_plain_instance(self):
         self.local("service policy pay --retry")
-        port = self.free_port()
-        plain = self.agent("pay", None, f"--port {port} --drain 0", SLEEP, port=port).await_up()
+        plain = self.program("pay", "http", "--drain 0", mode=None).await_up()
         meshed = says(self.recipe(LEDGER).await_up(), "use plaintext, and this instance gets no calls")
         self.assertNotEqual(self.policy()["mesh"], "on")
         plain.stop()
