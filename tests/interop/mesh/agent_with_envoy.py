@@ -7,6 +7,7 @@ import socket
 from concurrent.futures import ThreadPoolExecutor
 
 import mesh_peer
+from copies import CopiesTest
 from mesh import site
 from mesh_agents import AgentTest, recipes, says
 from meshes import curl, listens
@@ -62,6 +63,23 @@ class AgentWithEnvoy(site.EnvoyTest, AgentTest):
         says(server, "starts again in 1 s").until(lambda: listens(server.mesh_port) and call().startswith("ok"), "answers again")
         shutil.rmtree(server.folder.rename(self.scratch / "removed"), ignore_errors=True)
         says(server, "starts again in 2 s").until(lambda: call().startswith("ok"), "answers again")
+
+    def test_copies_call_each_other_through_one_upstream_also_after_a_crash(self):
+        self.local("auth allow pay --call pay")
+        (port, holders), upstream = CopiesTest.ports_in_a_row(self, 2), self.free_port()
+        for holder in holders:
+            holder.close()
+        command = ["sh", "-c", 'exec "$@" http 127.0.0.1:$PORT $$', "-", self.python, mesh_peer.__file__]
+        agent, pids = self.agent("pay", "envoy", f"{LOCAL} --instances 2 --port {port} --upstream pay={upstream}", command).await_ready(), set()
+
+        def count_answerers():
+            if (answer := curl(f"http://127.0.0.1:{upstream}", request="- 0")).startswith("ok"):
+                pids.add(int(answer.split()[1]))
+            return len(pids)
+        agent.until(lambda: count_answerers() == 2, "has two copies that answer")
+        os.kill(min(pids), signal.SIGKILL)
+        agent.until(lambda: count_answerers() == 3, "has a new one")
+        self.assertEqual((agent.stop(), self.states("pay")), (0, {}))
 
     def test_a_port_that_was_taken_for_a_while(self):
         port, outer = self.free_port(), self.free_port()
