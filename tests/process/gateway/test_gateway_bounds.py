@@ -12,7 +12,7 @@ import h2.connection
 
 from bounds import open_files_needed
 from broker import wait_until
-from gateways import GatewayTest, read_until
+from gateways import SANITIZED, GatewayTest, read_until
 from issuer import Signer
 
 MIB = 1 << 20
@@ -48,11 +48,12 @@ class Bounds(GatewayTest):
     @contextlib.contextmanager
     def capped(self, most_mib, *flags, limits=()):
         """The cap also counts memory that is only reserved. `most_mib` is for the memory that is used."""
-        front = self.gateway(*flags, before=["prlimit", f"--data={(most_mib + 512) * MIB}", *limits])
+        front = self.gateway(*flags, before=["prlimit", f"--data={-1 if SANITIZED else (most_mib + 512) * MIB}", *limits])
         yield front
         wait_until(lambda: front.get("/ping", source="127.0.9.9").status == 204, "a bystander is served")
         peak_kib = int(re.search(r"VmHWM:\s+(\d+)", pathlib.Path(f"/proc/{front.process.pid}/status").read_text())[1])
-        self.assertLess(peak_kib >> 10, most_mib)
+        if not SANITIZED:
+            self.assertLess(peak_kib >> 10, most_mib)
 
     def test_the_connections_of_an_address_and_the_calls_of_a_service(self):
         with self.capped(80) as front:

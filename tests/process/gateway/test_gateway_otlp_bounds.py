@@ -14,7 +14,7 @@ import zstandard
 
 import otlp
 from broker import wait_until
-from gateways import GatewayTest
+from gateways import SANITIZED, GatewayTest
 
 MIB = 1 << 20
 LINES = otlp.logs("shop", [otlp.line("paid")])
@@ -37,6 +37,10 @@ def many_traces(count):
 
 
 class OtlpBounds(GatewayTest):
+    def assert_peak_below(self, most_mib):
+        if not SANITIZED:
+            self.assertLess(self.peak_mib(), most_mib)
+
     def peak_mib(self):
         return int(re.search(r"VmHWM:\s*(\d+)", pathlib.Path(f"/proc/{self.gateways[-1].process.pid}/status").read_text())[1]) >> 10
 
@@ -86,7 +90,7 @@ class OtlpBounds(GatewayTest):
         self.assertGreaterEqual(receiver.gateway.metric('otlp_stored_total{signal="logs"}'), len(ways) * lines)
         self.assertEqual(receiver.post("logs", packed_json + gzip.compress(b" "), "json", Content_Encoding="gzip").status, 413)
         print(f"the gateway's peak beside 32 requests of 64 MiB: {self.peak_mib()} MiB", file=sys.stderr)
-        self.assertLess(self.peak_mib(), 640)
+        self.assert_peak_below(640)
 
     def test_the_usual_batches_of_a_collector_are_stored_in_their_order(self):
         receiver, texts = otlp.start(self, "--otlp-max-request", "16MiB"), [f"{nth:0600}" for nth in range(8_192)]
@@ -123,7 +127,7 @@ class OtlpBounds(GatewayTest):
                                       (400, b"96 levels", receiver.post("logs", request(field(2, field(5, deep))))),
                                       (400, b"96 levels", receiver.post("logs", b'{"resourceLogs":' + b"[" * 4_000_000, "json"))):
             self.assertEqual((answer.status, words in answer.body), (status, True), answer.body)
-        self.assertLess(self.peak_mib() - before, 100)
+        self.assert_peak_below(before + 100)
         self.assertEqual(receiver.export(LINES), {})
 
     def test_bodies_under_way_have_a_limit_and_a_sender_that_leaves_makes_room(self):
@@ -152,7 +156,7 @@ class OtlpBounds(GatewayTest):
             self.node.process.send_signal(signal.SIGCONT)
         self.assertEqual(code.result(), grpc.StatusCode.UNAVAILABLE)
         self.assertGreater(receiver.gateway.metric('otlp_refusals_total{signal="traces",reason="overloaded"}'), 0)
-        self.assertLess(self.peak_mib() - before, 256)
+        self.assert_peak_below(before + 256)
         self.assertEqual(receiver.post_patiently("traces", large).status, 200)
         receiver.gateway.stop()
 

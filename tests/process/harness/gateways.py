@@ -18,9 +18,12 @@ from cli import LIMIT_S
 from consul import ConfigTest, Consul
 from http_service import HttpService
 
+# `./dev release asan-gateway` names a gateway with sanitizers. Their bookkeeping takes more memory than any limit allows.
+SANITIZED = os.environ.get("SLUICE_TEST_SANITIZED_GATEWAY")
+
 
 def gateway_binary():
-    return str(pathlib.Path(os.environ["SLUICED"]).with_name("sluice-gateway"))
+    return SANITIZED or str(pathlib.Path(os.environ["SLUICED"]).with_name("sluice-gateway"))
 
 
 def read_until(connection, mark=None):
