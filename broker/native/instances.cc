@@ -164,6 +164,8 @@ void NativeInstances::stand(const NativeCallPtr& call) {
                       fmt::format("a connection has at most {} standings, a fixed limit: connect again", most));
   if (asked->renewed() && !std::exchange(counts_silence_, true)) count_silence();
   if (!holds(service)) {
+    unrenewed_.erase(service);
+    if (asked->has_available() && !asked->renewed()) unrenewed_.insert(service);
     if (asked->has_available())
       standings_[service] = {asked->available(), asked->version()};
     else
@@ -184,7 +186,7 @@ void NativeInstances::count_silence() {
 const ServerStanding* NativeInstances::standing(const std::string& service) const {
   const auto found = standings_.find(service);
   if (found == standings_.end()) return nullptr;
-  if (silent_ticks_ <= kMostSilentTicks || holds(service)) return &found->second;
+  if (silent_ticks_ <= kMostSilentTicks || holds(service) || unrenewed_.contains(service)) return &found->second;
   static const ServerStanding silent{.available = false};
   return &silent;
 }

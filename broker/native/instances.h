@@ -7,6 +7,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "broker/api/registry_api.h"
@@ -56,6 +57,7 @@ class NativeInstances {
   std::unique_ptr<Registrar> registrar_;
   std::map<std::string, Held> held_;  ///< by key
   std::map<std::string, ServerStanding> standings_;
+  std::set<std::string> unrenewed_;  ///< of standings_; silence does not end them
   std::size_t adding_ = 0;
   bool counts_silence_ = false;
   std::uint32_t silent_ticks_ = 0;  ///< since the last frame; a pause of the node counts as one

@@ -16,4 +16,7 @@ inline constexpr char kUnreachableMeta[] = "sluice-unreachable";
 /// Each of these is a problem of `sluice status`.
 inline constexpr const char* kProblemMarks[] = {kCrashesMeta, kLogsRefusedMeta, kUnreachableMeta};
 
+/// The agent gives its program this variable, with SERVICE/VERSION. The library then serves requests as that version.
+inline constexpr char kRunsAsVariable[] = "SLUICE_RUNS_AS";
+
 }  // namespace sluice

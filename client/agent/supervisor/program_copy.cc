@@ -108,6 +108,8 @@ Result<void> ProgramCopy::open_log() {
 Result<void> ProgramCopy::launch(const std::map<std::string, std::string>& variables) {
   if (auto opened = open_log(); !opened) return opened;
   ChildProcess::Additions added = telemetry_->additions(variables);
+  if (const std::string& version = context_.given.instance.version; !version.empty())
+    added.variables[kRunsAsVariable] = context_.given.name + "/" + version;
   ingress_.add_variables(added.variables);
   std::chrono::milliseconds kill_after = context_.given.kill_after();
   if (!context_.plan.in_foreground) {

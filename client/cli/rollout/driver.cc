@@ -207,6 +207,8 @@ class Driver {
                    : ending.kind == interrupted ? "interrupted"
                                                 : "error";
       event.result = result_of_going_back(report_.version, row_);
+      if (evidence_.has_nameless_servers())
+        event.result += " But some servers of requests name no version, so stop it to be sure.";
       if (!ending.stray.empty() && is_shut_out(ending.stray, row_.split()))
         event.result += fmt::format(" {} has the weight 0, too.", visible(ending.stray));
       if (!ending.source.empty()) event.next = evidence_.command_for(ending.source, ending.of_refusals);

@@ -36,6 +36,8 @@ Result<void> Evidence::refresh() {
   }
   const auto report = lookup_.client.admin().subjects(service_, lookup_.timeout).get();
   if (!report) return unless_absent(report.error());
+  has_nameless_servers_ = std::ranges::any_of(
+      report->subjects, [](const SubjectFigures& one) { return one.version.empty() && one.servers != 0; });
   has_requests_ |=
       std::ranges::any_of(report->subjects, [](const SubjectFigures& one) { return !one.version.empty(); });
   const std::lock_guard lock(shared_->mutex);

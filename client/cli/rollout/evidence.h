@@ -24,6 +24,9 @@ class Evidence {
   /// The gateways' figures that can't be read, although their access log can.
   std::vector<std::string> missing_figures() const;
 
+  /// Whether a server of the service's requests has no version, so that a weight of 0 does not reach it.
+  bool has_nameless_servers() const { return has_nameless_servers_; }
+
   // As those of CallCounter.
   void begin();
   void leave_out(std::string version);
@@ -43,7 +46,7 @@ class Evidence {
   const std::string service_;
   const std::shared_ptr<Shared> shared_;
   std::map<std::string, Subscriber> subscribers_;  ///< by topic
-  bool has_requests_ = false;
+  bool has_requests_ = false, has_nameless_servers_ = false;
   SteadyTime next_search_{0};
 };
 

@@ -1,10 +1,12 @@
 #include "client/core/platform/standings.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <utility>
 
 #include "protocol/base/words.h"
 #include "protocol/native/instances.pb.h"
+#include "protocol/platform/agent_marks.h"
 
 namespace sluice {
 namespace {
@@ -13,6 +15,20 @@ constexpr Nanos kStandingConfirmedWithin = std::chrono::milliseconds(500);
 constexpr Nanos kLeastRenewalPause = std::chrono::seconds(2), kRenewalLimit = std::chrono::minutes(1);
 constexpr std::size_t kMostEndedServices = 100;
 
+/// The agent of `sluice service run` holds the registration. A later standing or registration replaces this one.
+void tell_agents_version(Connection& connection, SteadyTime deadline, const auto& own_services) {
+  const char* const given = std::getenv(kRunsAsVariable);
+  const std::string_view text = given != nullptr ? given : "";
+  const std::size_t slash = text.find('/');
+  const std::string service = lower_cased(text.substr(0, slash));
+  if (slash == std::string_view::npos || own_services.contains(service)) return;
+  native::pb::Standing frame;
+  frame.set_service(service);
+  frame.set_available(true);
+  frame.set_version(std::string(text.substr(slash + 1)));
+  connection.ask(native::FrameKind::standing, frame, {}, deadline, [](const Result<native::Frame>&) {});
+}
+
 }  // namespace
 
 void Standings::serves_on(const ConnectionPtr& connection) {
@@ -20,6 +36,7 @@ void Standings::serves_on(const ConnectionPtr& connection) {
   std::erase_if(served_, [](const Served& one) { return one.connection.expired(); });
   if (std::ranges::any_of(served_, [&](const Served& one) { return one.connection.lock() == connection; })) return;
   served_.push_back({connection});
+  tell_agents_version(*connection, runtime_.clock().steady() + kRenewalLimit, services_);
   for (const auto& [service, instances] : services_) tell(served_.back(), service);
   for (const std::string& service : ended_) tell(served_.back(), service);
 }

@@ -163,6 +163,13 @@ class RejectedVersions(ConfigTest):
             servers[version].terminate()
             servers[version].wait()
 
+    def test_a_program_under_an_agent_serves_requests_as_its_version(self):
+        for version in "12":
+            self.start("service", "run", "stock", "--version", version, "--", str(binary()), "reply", "stock.get", "--command", f"printf {version}")
+        wait_until(lambda: sum(one["servers"] for one in self.ok("service", "requests", "--output", "json").json()) == 2, "both serve")
+        self.ok("service", "route", "stock", "--split", "2=0")
+        self.assertEqual({self.ok("request", "stock.get", "").out.decode().strip() for _ in range(6)}, {"1"})
+
 
 class RolloutWithoutBroker(RolloutTest):
     def test_it_goes_back_when_the_broker_returns(self):
