@@ -8,6 +8,8 @@ namespace sluice {
 inline constexpr char kWaitsMeta[] = "sluice-waits";
 /// How the last run of a crash loop has ended, such as `exit status 1`.
 inline constexpr char kCrashesMeta[] = "sluice-crashes";
+/// Why the program restarts in order. It stays until the new run has come up, or has crashed.
+inline constexpr char kRestartsMeta[] = "sluice-restarts";
 /// Why the broker refuses the lines of `--logs`.
 inline constexpr char kLogsRefusedMeta[] = "sluice-logs-refused";
 /// Why the service's callers, which use plaintext, can't reach the program behind Envoy.

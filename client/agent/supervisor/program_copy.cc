@@ -41,6 +41,7 @@ void ProgramCopy::retire(Time now) {
 }
 
 void ProgramCopy::restart(Time now) {
+  if (is_hired_) registration_->mark(kRestartsMeta, "the settings have changed");
   ingress_.drain();
   phase_ = Phase::draining;
   next_at_ = now + context_.given.drain();
@@ -178,6 +179,7 @@ Result<void> ProgramCopy::step(Time now) {
   const int reload = ingress_.take_new_files() ? reload_signal(context_.given.on_change).value_or(0) : 0;
   if (reload == SIGHUP || reload == SIGUSR1 || reload == SIGUSR2) send(reload);
   report();
+  if (has_come_up(now)) registration_->mark(kRestartsMeta, "");
   step_phase(now);
   auto stepped = registration_->step(context_.given.timeout, KeptRegistration::Waits::no);
   if (stepped || std::exchange(refusal_, stepped.error().code) == stepped.error().code) return {};
@@ -190,6 +192,7 @@ void ProgramCopy::look_for_end(Time now) {
 }
 
 void ProgramCopy::crashed(Time now, bool has_succeeded, const std::string& how) {
+  registration_->mark(kRestartsMeta, "");
   pauses_.ended_after(std::chrono::duration_cast<RestartPauses::Span>(now - started_at_));
   crashes_.ended_after(now - started_at_, has_succeeded, how);
 }

@@ -38,6 +38,10 @@ Orders Course::look(const Sight& sight, SteadyTime now) {
   if (now - looked_at_ > kLongestGap) miss(now);
   looked_at_ = now;
   if (sight.percent != rollout_.percent) begin_step(sight, now);
+  if (std::ranges::any_of(sight.instances, restarts_in_order)) {  // the step must hold with the new settings
+    over_at_ = now + rules_.each;
+    before_step_ = sight.findings;
+  }
   Orders orders{.ending = judge_instances(sight)};
   if (!orders.ending && sight.percent != 0) orders.ending = judge_calls(sight.findings, now);
   if (orders.ending) return orders;
@@ -77,6 +81,7 @@ void Course::begin_step(const Sight& sight, SteadyTime now) {
 std::optional<Ending> Course::judge_instances(const Sight& sight) {
   if (std::string fault = health_.look(sight.instances, sight.percent != 0); !fault.empty())
     return Ending{Ending::Kind::back, std::move(fault)};
+  if (std::ranges::any_of(sight.instances, restarts_in_order)) return std::nullopt;
   if (sight.percent != 0 && count_fresh(rollout_.version, sight.instances) == 0)
     return Ending{Ending::Kind::back, fmt::format("no instance of {} is up", rollout_.version)};
   // A misspelled version would get its full share, and nothing would judge it.
@@ -120,7 +125,7 @@ std::optional<Ending> Course::judge_calls(const Findings& findings, SteadyTime n
 
 std::string Course::try_to_pass(const Sight& sight, SteadyTime now, Orders& orders) {
   if (now - since_ >= std::min(kWarnAfter, std::max(rules_.each, kLateEvidence))) warn(sight.findings, orders);
-  if (now < over_at_) return "the broker was away for a part of the step";
+  if (now < over_at_) return "a restart for changed settings, or an outage of the broker, has prolonged the step";
   Comparison busiest;
   std::uint64_t calls = 0;
   for (const auto& [source, seen] : sight.findings) {

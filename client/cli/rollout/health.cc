@@ -39,6 +39,10 @@ std::string Health::look(const std::vector<Instance>& instances, bool has_calls)
   for (const Instance& one : instances) {
     if (one.version != version_) continue;
     const Known& last = before[one.key];
+    if (restarts_in_order(one)) {
+      known_[one.key] = {one.id, starting, last.is_earlier};
+      continue;
+    }
     // A copy under `service run --instances` drains when it crashes. Only its return tells that from an orderly end.
     const bool pauses =
         has_calls && last.state == up && (one.state == starting || (one.state == draining && one.drain_reason.empty()));
@@ -53,6 +57,10 @@ std::string Health::look(const std::vector<Instance>& instances, bool has_calls)
   for (const auto& [key, last] : before)
     if (last.state == up && (has_calls || !last.is_earlier) && !known_.contains(key)) blame(last.id, "has ended");
   return fault;
+}
+
+bool restarts_in_order(const Instance& instance) {
+  return instance.meta.contains(kRestartsMeta) && !has_lost_connection(instance);
 }
 
 std::string why_not_up(const std::string& version, const std::vector<Instance>& instances) {

@@ -24,6 +24,8 @@ class Health {
   std::map<std::string, Known> known_;  ///< by key
 };
 
+/// Whether its agent restarts it for changed settings.
+bool restarts_in_order(const Instance& instance);
 /// Quotes the agent of an instance that is not ready, for the end of a sentence. Empty: none has given a reason.
 std::string why_not_up(const std::string& version, const std::vector<Instance>& instances);
 /// Leaves out the instances of other versions that the policy keeps calls from, because the version need not replace them.

@@ -119,6 +119,20 @@ TEST_F(RolloutCourse, RefusedCallsAloneDoNotPassAStep) {
   EXPECT_EQ(run(1h), "5 undecided");
 }
 
+TEST_F(RolloutCourse, ARestartForChangedSettingsRepeatsTheStep) {
+  run(100s);
+  for (const InstanceState state : {InstanceState::draining, InstanceState::starting, InstanceState::up}) {
+    for (Instance& one : sight.instances) {
+      one.meta[kRestartsMeta] = "the settings have changed";
+      one.state = state;
+    }
+    EXPECT_EQ(run(2s), "5");
+  }
+  for (Instance& one : sight.instances) one.meta.clear();
+  EXPECT_EQ(run(110s), "5");
+  EXPECT_EQ(run(20s), "25");
+}
+
 TEST_F(RolloutCourse, ManyGoodCallsDoNotHideACollapse) {
   ASSERT_EQ(run(5min), "50");
   sight.findings["log"].fresh.calls += 1'000'000;

@@ -90,6 +90,15 @@ class RolloutEnds(RolloutTest):
             self.ok(*shlex.split(command.partition("sluice ")[2]))
         self.assertEqual((self.split(), self.states("orders")), ("1.4.2=100, *=0", {"again": "up"}))
 
+    def test_a_restart_for_changed_settings_is_no_crash(self):
+        rollout = Rollout(self, STAYS, "2")
+        program = self.start("service", "run", "orders", "--version", "2", "--on-change", "restart", "--drain", "1", "--", "sh", "-c", "echo $POOL; exec sleep 600")
+        rollout.says("gets 5 %")
+        self.ok("config", "set", "pool=8", "--service", "orders")
+        self.assertEqual([program.stdout.readline() for _ in range(2)], [b"\n", b"8\n"])
+        wait_until(lambda: b"sluice-restarts" not in self.ok("service", "show", "orders", "--output", "json").out, "the restart is over")
+        self.assertEqual(self.split(), "2=5, *=95")
+
     def test_a_misspelled_version_gets_no_calls(self):
         Rollout(self, f"{STAYS} -- {binary()} service register orders --address 127.0.0.1:1 --version 2", "v2").ends(3, "the version 2 instead of v2")
         self.assertEqual(self.split(), "v2=0, 2=0, *=100")
