@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <tuple>
+#include <unordered_set>
 #include <utility>
 
 #include "protocol/base/words.h"
@@ -12,7 +13,17 @@
 namespace sluice::broker {
 namespace {
 
-constexpr std::size_t kMostListedTextBytes = 2'000, kListedRowBytes = 180;
+constexpr std::size_t kMostListedTextBytes = 2'000, kListedRowBytes = 204;
+
+std::size_t hash_of_digest(std::string_view digest) { return std::hash<std::string_view>()(digest); }
+
+ListedContent content_of_manifest(std::string_view key, const images::ManifestRow& row) {
+  ListedContent content{.bytes = row.image_bytes};
+  content.needed.reserve(row.blobs.size() + 1);
+  content.needed.push_back(hash_of_digest(images::split_key(key).name));
+  for (const std::string& digest : row.blobs) content.needed.push_back(hash_of_digest(digest));
+  return content;
+}
 
 std::optional<ListedContent> content_of_row(std::string_view key, std::string_view value) {
   if (key.starts_with(kObjectRows) || key.starts_with(kUploadRows)) {
@@ -22,13 +33,17 @@ std::optional<ListedContent> content_of_row(std::string_view key, std::string_vi
     if (const auto row = images::decode_tag_row(value))
       return ListedContent{row->digest, row->pushed.user, 0, row->pushed.at_ms};
   } else if (key.starts_with(images::kManifestRows)) {
-    if (const auto row = images::decode_manifest_row(value)) return ListedContent{.bytes = row->image_bytes};
+    if (const auto row = images::decode_manifest_row(value)) return content_of_manifest(key, *row);
   }
   return std::nullopt;
 }
 
 std::size_t text_bytes_of(std::string_view key, const ListedContent& content) {
   return key.size() + content.digest.size() + content.user.size();
+}
+
+std::size_t listed_row_bytes(std::string_view key, const ListedContent& content) {
+  return kListedRowBytes + text_bytes_of(key, content) + content.needed.size() * sizeof(std::size_t);
 }
 
 /// A few digits would be a part of most digests.
@@ -42,12 +57,12 @@ bool is_sought(const ListingQuery& query, std::string_view name, const ListedCon
 
 void BucketListing::take(std::string_view key, std::optional<std::string_view> value) {
   if (const auto old = rows_.find(key); old != rows_.end()) {
-    memory_bytes_ -= kListedRowBytes + text_bytes_of(key, old->second);
+    memory_bytes_ -= listed_row_bytes(key, old->second);
     rows_.erase(old);
   }
   auto content = value ? content_of_row(key, *value) : std::nullopt;
   if (!content || text_bytes_of(key, *content) > kMostListedTextBytes) return;
-  memory_bytes_ += kListedRowBytes + text_bytes_of(key, *content);
+  memory_bytes_ += listed_row_bytes(key, *content);
   rows_.emplace(key, std::move(*content));
 }
 
@@ -63,11 +78,16 @@ ListingPage BucketListing::page(const ListingQuery& query, std::int64_t now_ms) 
 
 ListingPage BucketListing::objects(const ListingQuery& query, std::int64_t now_ms) const {
   ListingPage page;
+  std::unordered_set<std::size_t> needed;
+  for_each(images::kManifestRows, [&](std::string_view, const ListedContent& manifest) {
+    needed.insert(manifest.needed.begin(), manifest.needed.end());
+  });
   for_each(kObjectRows, [&](std::string_view key, const ListedContent& content) {
     if (content.expires_ms != 0 && content.expires_ms <= now_ms) return;
+    const std::string_view name = key.substr(kObjectRows.size());
+    if (query.bucket == kImageBucket && !needed.contains(hash_of_digest(name))) return;  // it is garbage
     ++page.count;
     page.object_bytes += content.bytes;
-    const std::string_view name = key.substr(kObjectRows.size());
     if (is_sought(query, name, content) && ++page.total > query.offset && page.items.size() < query.limit)
       page.items.push_back({{}, std::string(name), content});
   });

@@ -27,6 +27,7 @@ struct ListedContent {
   std::string user = {};  ///< who pushed an image
   std::uint64_t bytes = 0;
   std::int64_t time_ms = 0, expires_ms = 0;
+  std::vector<std::size_t> needed = {};  ///< of a manifest: the hashes of its own digest and of its blobs' digests
 };
 
 struct ListingPage {

@@ -64,5 +64,16 @@ TEST(BucketListing, ImagesThatRunComeFirstAndThenTheNewest) {
   EXPECT_EQ(listed_names(listing, query), "shop/pay:1=9 shop/pay:2=9 ");
 }
 
+TEST(BucketListing, TheBlobsOfARemovedImageAreGarbage) {
+  BucketListing listing;
+  const std::string manifest = "sha256:" + std::string(64, 'a'), blob = "sha256:" + std::string(64, 'b');
+  for (const std::string& digest : {manifest, blob}) listing.take(object_key(digest), stored_row(7));
+  const std::string key = images::manifest_key("shop", manifest);
+  listing.take(key, images::encode(images::ManifestRow{.media_type = "a/b", .blobs = {blob}}));
+  EXPECT_EQ(listing.page({.bucket = "oci"}, 0).object_bytes, 14U);
+  listing.take(key, std::nullopt);
+  EXPECT_EQ(listing.page({.bucket = "oci"}, 0).object_bytes, 0U);
+}
+
 }  // namespace
 }  // namespace sluice::broker
