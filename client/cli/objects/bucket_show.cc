@@ -19,10 +19,16 @@ struct BucketShowFlags {
 };
 
 ordered_json bucket_json(const BucketInfo& bucket) {
-  return {{"name", bucket.name},
-          {"used_bytes", bucket.used_bytes},
-          {"max_bytes", bucket.max_bytes},
-          {"ttl_ms", bucket.ttl.count() == 0 ? ordered_json() : ordered_json(bucket.ttl.count())}};
+  ordered_json json{{"name", bucket.name},
+                    {"used_bytes", bucket.used_bytes},
+                    {"max_bytes", bucket.max_bytes},
+                    {"ttl_ms", bucket.ttl.count() == 0 ? ordered_json() : ordered_json(bucket.ttl.count())}};
+  if (!bucket.complete) json["complete"] = false;
+  return json;
+}
+
+std::string bucket_used_text(const BucketInfo& bucket) {
+  return (bucket.complete ? "" : "at least ") + size_text(bucket.used_bytes);
 }
 
 std::string fill_text(const BucketInfo& bucket) {
@@ -45,7 +51,7 @@ int list_buckets(Session& session, const BucketShowFlags& given) {
   }
   std::vector<std::vector<std::string>> rows;
   for (const BucketInfo& bucket : *buckets)
-    rows.push_back({bucket.name, size_text(bucket.used_bytes), size_text(bucket.max_bytes), fill_text(bucket),
+    rows.push_back({bucket.name, bucket_used_text(bucket), size_text(bucket.max_bytes), fill_text(bucket),
                     bucket_ttl_text(bucket.ttl)});
   return session.print(table({{"BUCKET"}, {"USED", true}, {"MAX SIZE", true}, {"FULL", true}, {"TTL"}}, std::move(rows),
                              session.terminal.colour_out));
@@ -60,8 +66,7 @@ std::string bucket_usage_text(const BucketUsage& usage) {
                            size_text(usage.trash_bytes));
   return facts_text(
       {{"bucket", bucket.name},
-       {"used",
-        fmt::format("{} of {} ({})", size_text(bucket.used_bytes), size_text(bucket.max_bytes), fill_text(bucket))},
+       {"used", fmt::format("{} of {} ({})", bucket_used_text(bucket), size_text(bucket.max_bytes), fill_text(bucket))},
        {"ttl", bucket_ttl_text(bucket.ttl)},
        {"objects", fmt::format("{}, with {}", count_text(usage.objects), size_text(usage.object_bytes))},
        {"uploads", fmt::format("{} unfinished, with {}", count_text(usage.uploads), size_text(usage.upload_bytes))},

@@ -58,8 +58,9 @@ std::vector<BucketInfo> buckets_among(const std::vector<TopicInfo>& topics, cons
   std::vector<BucketInfo> buckets;
   for (const TopicUsage& usage : usages) {
     const TopicInfo* const data = suitable(usage.name);
-    if (data != nullptr && suitable(bucket_index_topic(limits_of(*data).name)) != nullptr)
-      buckets.emplace_back(limits_of(*data)).used_bytes = usage.size_bytes;
+    if (data == nullptr || suitable(bucket_index_topic(limits_of(*data).name)) == nullptr) continue;
+    buckets.emplace_back(limits_of(*data)).used_bytes = usage.size_bytes;
+    buckets.back().complete = !usage.error;
   }
   std::ranges::sort(buckets, {}, &BucketInfo::name);
   return buckets;
@@ -132,6 +133,7 @@ void BucketTopics::describe(const Done<BucketState>& done) const {
     for (std::size_t at = 0; at < state.partitions.size(); ++at) {
       const PartitionDescription& partition = state.partitions[at];
       state.info.used_bytes += partition.size_bytes;
+      if (partition.error) state.info.complete = false;
       if (partition.error && partition.error->code == ErrorCode::io_error)
         state.stopped.insert(static_cast<std::int32_t>(at));
     }

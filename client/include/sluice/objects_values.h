@@ -25,6 +25,7 @@ struct BucketInfo {
   std::uint64_t max_bytes = 0;
   std::chrono::milliseconds ttl{0};  ///< 0 = for ever
   std::uint64_t used_bytes = 0;      ///< of one replica, with the garbage
+  bool complete = true;              ///< false: a partition is not served, so `used_bytes` may be too low
 };
 
 /// The content of a bucket.

@@ -17,6 +17,7 @@ class DamagedChunk(CliTest):
         self.refused("object", "get", "b/x", says=["disk error", "sluice status"])
         self.assertGreater(self.ok("bucket", "describe", "b", "-o", "json").json()["used_bytes"], 2 << 20)
         self.ok("object", "remove", "b/x")
+        self.assertIn("at least", self.ok("bucket", "list").lines()[1])
         self.ok("object", "collect", "b", "--now")
         self.ok("object", "put", "b/x", "-", given=b"again")
         self.assertEqual(self.ok("object", "get", "b/x").out, b"again")
