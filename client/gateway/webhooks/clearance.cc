@@ -21,6 +21,7 @@ void Clearance::on_secrets(Result<std::vector<std::string>> secrets) {
   cleared_.secrets = std::move(*secrets);
   if (cleared_.secrets.size() > 1 && context_.clock.wall().count() >= webhook_.previous_until_ms)
     cleared_.secrets.resize(1);
+  topics_ = admin_.list_topics({webhook_.topic});  // both questions share a round trip
   admin_.read_config({key_}).then(context_.on_loop(life_, std::bind_front(&Clearance::on_keys, this)));
 }
 
@@ -29,7 +30,7 @@ void Clearance::on_keys(const Result<sluice_config::ConfigKeys>& keys) {
   const auto entry = std::ranges::find(keys->entries, key_, &sluice_config::ConfigEntry::key);
   if (entry == keys->entries.end() || decode_webhook(entry->value).value_or(Webhook()) != webhook_)
     return finish(Error{ErrorCode::conflict});
-  admin_.list_topics({webhook_.topic}).then(context_.on_loop(life_, std::bind_front(&Clearance::on_topics, this)));
+  topics_.then(context_.on_loop(life_, std::bind_front(&Clearance::on_topics, this)));
 }
 
 void Clearance::on_topics(const Result<std::vector<TopicInfo>>& topics) {

@@ -36,6 +36,7 @@ class Clearance {
   const web::Url& url_;
   Done done_;
   Cleared cleared_;
+  Pending<std::vector<TopicInfo>> topics_;
   Lifetime life_;
 };
 

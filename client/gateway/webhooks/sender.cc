@@ -104,17 +104,26 @@ void Sender::set_places() {
 // ---- The jobs ----
 
 /// The job becomes a Post at once, so that it goes back if this worker has stopped meanwhile.
-void Sender::ask_for_job() {
-  worker_.next().then([context = &context_, queue = queue_,
-                       take = context_.on_loop(worker_life_, std::bind_front(&Sender::on_job, this)),
-                       give_up = context_.on_loop(worker_life_, std::bind_front(&Sender::start_later, this))](
-                          Result<sluice_work::Job> job) {
+bool Sender::ask_for_job() {
+  auto next = worker_.next();
+  const bool is_there = next.ready();
+  next.then([context = &context_, queue = queue_,
+             take = context_.on_loop(worker_life_, std::bind_front(&Sender::on_job, this)),
+             give_up = context_.on_loop(worker_life_, std::bind_front(&Sender::start_later, this))](
+                Result<sluice_work::Job> job) {
     job ? take(std::make_shared<Post>(context, queue, std::move(*job))) : give_up(job.error());
   });
+  return is_there;
 }
 
 void Sender::on_job(std::shared_ptr<Post> post) {
-  ask_for_job();
+  const bool has_more = ask_for_job();
+  admit(std::move(post));
+  // Jobs that have come together share one clearance.
+  if (!has_more && !arrived_.empty()) begin_clearance();
+}
+
+void Sender::admit(std::shared_ptr<Post> post) {
   if (places_ == 0) return;
   // The posts of an earlier worker may still be under way.
   if (webhook_.key.empty() && arrived_.size() + clearing_.size() + sent_.size() >= places_) return rest();
@@ -131,7 +140,6 @@ void Sender::on_job(std::shared_ptr<Post> post) {
   }
   post->keep(std::move(*memory));
   arrived_.push_back(std::move(post));
-  begin_clearance();
 }
 
 void Sender::give_back() {

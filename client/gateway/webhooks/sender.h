@@ -34,9 +34,11 @@ class Sender {
   void start();
   void stop();
   void start_later(const Error& why);
-  void ask_for_job();
+  /// Returns whether the answer is there already.
+  bool ask_for_job();
   bool is_selected(const Record& record) const { return webhook_.key.empty() || record.key == webhook_.key; }
   void on_job(std::shared_ptr<Post> post);
+  void admit(std::shared_ptr<Post> post);
   void begin_clearance();
   void on_cleared(const Result<Cleared>& cleared);
   void on_tried(const Attempt& attempt);
