@@ -54,7 +54,7 @@ class Teams(GatewayVerbs, GuardedGatewayTest):
         self.assertEqual(self.console.call("POST", "settings/write", key=key, value=value)[0], http_status)
         (self.scratch / "keys").write_text(json.dumps([{"key": key, "flags": 0, "value": encoded(value)}]))
         self.blog(f"config import {self.scratch / 'keys'} --input-format consul", status, says)
-        self.assertIn(says, self.run_cli("lock", key, "--value", value, "--", "true", SLUICE_BROKER=self.lines["blog"]).err)
+        self.blog(f"lock {key} --value '{value}' -- true", 1, "can't check the target")  # its key is KEY/.lock
         self.assertEqual(self.consul.get(f"/v1/kv/{key}").status, 404)
 
     def test_each_target_needs_its_right(self):
@@ -73,7 +73,7 @@ class Teams(GatewayVerbs, GuardedGatewayTest):
         self.local(f"backup {self.scratch / 'backup'} --all")
         self.blog("gateway route remove blog.x --yes")
         self.blog(f"config rollback --all --to {revision}", DENIED, "--call billing")
-        self.blog(f"restore {self.scratch / 'backup'} --skip-existing", DENIED, "--call billing")
+        self.blog(f"restore {self.scratch / 'backup'} --skip-existing", 1, "no administrator")
 
     def test_webhooks(self):
         receiver = self.service("receiver")
@@ -153,6 +153,18 @@ class Teams(GatewayVerbs, GuardedGatewayTest):
             self.blog(f"gateway {kind} set blog.x --take-over", DENIED)
             self.verb(f"{kind} set blog.x --take-over")
         wait_until(lambda: not front.metric('problems{code="author_lacks_right"}'), "the problem ends")
+
+    def test_an_instance_at_the_address_of_another_team_is_named(self):
+        port = self.service("billing").port
+        self.blog("gateway route add blog.x /x --service blog --public")
+        self.blog(f"service register blog --address localhost:{port}")
+        self.assertIn(f"127.0.0.1:{port} is also an address of 'billing'", str(self.told("status")["problems"]))
+        front = self.gateway()
+        front.await_problem("shared_address")
+        self.local("auth allow '*' --call blog --call billing")
+        wait_until(lambda: not front.metric('problems{code="shared_address"}'), "the problem ends")
+        self.blog(f"service register blog --address 127.0.0.1:{front.port}")
+        wait_until(lambda: "an address of 'sluice-gateway'" in str(self.told("status")["problems"]), "the gateway's own port is named")
 
     def test_a_writer_of_all_keys_is_named_and_obeys_denies(self):
         self.user("ops --write-keys 'sluice-gateway/>'")
