@@ -187,7 +187,7 @@ class WiredGateway final : public Gateway {
   std::uint64_t looks_ = 0;
   Desk desk_{context_};
   Routes routes_{context_};
-  ItemWatch items_{context_.problems};
+  ItemWatch items_{context_};
   Webhooks webhooks_{context_};
   Outcomes outcomes_{context_, routes_, webhooks_};
   FollowedKeys users_{context_, "the users", {}, [this](const FollowedKeys::Changes& changes) { on_users(changes); }};

@@ -18,6 +18,10 @@ bool has_right_by_a_role(const AuthView& auth, const std::string& principal, con
          });
 }
 
+bool is_called_by_address(const ItemTarget& target) {
+  return target.right.resource == Resource::service && !target.is_subject && !target.name.empty();
+}
+
 }  // namespace
 
 Result<ItemTarget> ItemTarget::of(const gateway::ItemKey& item, std::string_view value) {
@@ -114,6 +118,43 @@ void ItemReview::add_taken(const AuthView& auth, std::vector<Finding>& all) cons
                name, gateway::Names{std::string(item.set)}.flag())});
     }
   }
+}
+
+bool ItemReview::needs_addresses(const AuthView& auth) const {
+  return std::ranges::any_of(authored_, [&](const auto& one) {
+    return is_called_by_address(one.second.target) &&
+           !auth.access_of(one.second.principal.substr(kUserPrefix.size())).administrator();
+  });
+}
+
+std::vector<ItemReview::Finding> ItemReview::misdirected(const AuthView& auth,
+                                                         const ServicesByAddress& addresses) const {
+  std::map<std::string, std::vector<const ServicesByAddress::value_type*>> by_service;
+  for (const auto& address : addresses)
+    for (const std::string& service : address.second) by_service[service].push_back(&address);
+  std::vector<Finding> all;
+  for (const auto& [key, one] : authored_) {
+    if (!is_called_by_address(one.target) || all.size() == kMostFindings) continue;
+    const auto is_foreign = [&auth, &route = one](const std::string& service) {
+      const ItemTarget reached{route.target.right, service};
+      return service != route.target.name &&
+             !reached.missing_in(auth.access_of(route.principal.substr(kUserPrefix.size()))).empty() &&
+             !has_right_by_a_role(auth, route.principal, reached);
+    };
+    for (const auto* const address : by_service[one.target.name]) {
+      const auto other = std::ranges::find_if(address->second, is_foreign);
+      if (other == address->second.end()) continue;
+      all.push_back({"shared_address",
+                     fmt::format("{} may reach another service than '{}': {} is also an address of '{}', which its "
+                                 "author {} may not call",
+                                 gateway::ItemKey::parse(key).value_or(gateway::ItemKey()).text(), one.target.name,
+                                 address->first, *other, one.principal),
+                     "Remove the wrong instance with `sluice service remove`. If one program serves both, give the "
+                     "author --call for both"});
+      break;
+    }
+  }
+  return all;
 }
 
 std::vector<ItemReview::Finding> ItemReview::opened() const {

@@ -22,6 +22,9 @@ struct ItemTarget {
 /// Whether the user may write all keys of the set. Such a user may open all that no rule denies to it.
 bool runs_set(const Access& access, std::string_view set);
 
+/// The services in lower case, by HOST:PORT.
+using ServicesByAddress = std::map<std::string, std::set<std::string>>;
+
 /// Finds the stored routes and webhooks of one set that a write would have to justify.
 class ItemReview {
  public:
@@ -39,6 +42,11 @@ class ItemReview {
   /// The items whose authors lack the right on their target, or on a route whose calls they take.
   std::vector<Finding> unentitled(const AuthView& auth) const;
   std::vector<Finding> opened() const;
+  /// Whether a route to a service has an author who is no administrator. Only then do addresses matter.
+  bool needs_addresses(const AuthView& auth) const;
+  /// The routes whose service shares an address with one that their author may not call. Nothing tells who really listens
+  /// there, so a refusal would let the wrong team stop the right one.
+  std::vector<Finding> misdirected(const AuthView& auth, const ServicesByAddress& addresses) const;
 
  private:
   struct Authored {

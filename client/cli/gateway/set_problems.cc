@@ -6,6 +6,7 @@
 
 #include "broker/core/access/author_rights.h"
 #include "client/cli/base/own_rights.h"
+#include "client/gateway/definitions/shared_addresses.h"
 
 namespace sluice::cli {
 namespace {
@@ -86,6 +87,10 @@ SetProblems problems_of_authors(const GatewaySet& set, const StoredRoutes& route
   broker::AuthView users;
   for (const ConfigEntry& row : rows->entries) users.apply(row.key, row.value);
   for (const auto& found : review.unentitled(users)) all.push_back({{found.code, false, found.text, found.advice}});
+  if (!review.needs_addresses(users)) return all;
+  if (const auto catalog = set.admin().catalog({}, set.timeout).get())
+    for (const auto& found : review.misdirected(users, gateway::shared_addresses(catalog->instances)))
+      all.push_back({{found.code, false, found.text, found.advice}});
   return all;
 }
 
