@@ -37,10 +37,11 @@ TEST(RolloutShares, NoWeightLeadsNowhereAndAFailedVersionStaysOut) {
 TEST(RolloutShares, TheWayBackDoesNotDependOnTheInstancesOfTheMoment) {
   const RolloutState state{.version = "5", .before = {{"4", 100}, {"bad", 0}, {"*", 0}}};
   const std::vector<Instance> instances = {{.version = "bad", .state = InstanceState::up}};
-  EXPECT_EQ(split_text(split_at(0, state, instances)), "5=0, bad=0, 4=100, *=0");
-  EXPECT_EQ(split_text(split_at(50, state, instances)), "5=50, bad=0, 4=50, *=0");
+  EXPECT_EQ(split_text(split_at(0, state, instances)), "5=0, 4=100, bad=0, *=0");
+  EXPECT_EQ(split_text(split_at(50, state, instances)), "5=50, 4=50, bad=0, *=0");
   EXPECT_EQ(count_old(state, instances), 0U);
   EXPECT_EQ(shares_of(0, state.before, {"bad", "a"}), "1.5=0, bad=0, *=100");
+  EXPECT_EQ(shares_of(100, state.before, {"bad", "4"}), "1.5=100, bad=0, 4=0, *=0");
 }
 
 class RolloutRow : public testing::Test {

@@ -75,7 +75,8 @@ class Calls(MeshGatewayTest):
         self.addCleanup(proxy.close)
         proxy.scripts["/orders"] = unreached
         self.pretend("orders", proxy.port, "--version 2")
-        self.local("service route orders --split 2=100")
+        # A retry does not reach a version with the weight 0.
+        self.local("service route orders --split 2=1000000 --split *=1")
         front = self.gateway()
         self.assertEqual((front.post("/orders", b"once").json()["body"], len(proxy.seen)), ("once", 1))
         self.orders.scripts["/orders"] = unreached
