@@ -109,13 +109,18 @@ void ItemReview::add_taken(const AuthView& auth, std::vector<Finding>& all) cons
       if (known != authored_.end() && known->second.principal == one.principal) continue;
       const ItemTarget needed{{Resource::config, Operation::alter}, item.prefix() + other->first};
       if (needed.missing_in(auth.access_of(user)).empty() || has_right_by_a_role(auth, one.principal, needed)) continue;
+      // Without a take-over, either route may have come first.
+      const bool has_taken = taking_over_.contains(name);
       all.push_back(
           {"route_taken",
-           fmt::format("{} takes calls of the route {}: its author {} may not change that route", item.text(),
-                       gateway::quote(other->first), one.principal),
-           fmt::format(
-               "Remove it, or approve it as a user who may change both: sluice gateway route set {} --take-over{}",
-               name, gateway::Names{std::string(item.set)}.flag())});
+           has_taken ? fmt::format("{} takes calls of the route {}: its author {} may not change that route",
+                                   item.text(), gateway::quote(other->first), one.principal)
+                     : fmt::format("{} and the route {} overlap: they belong to different users, and the first gets "
+                                   "the calls that both match",
+                                   item.text(), gateway::quote(other->first)),
+           fmt::format("{}, or approve it as a user who may change both: sluice gateway route set {} --take-over{}",
+                       has_taken ? "Remove it" : "Move the one that does not belong there", name,
+                       gateway::Names{std::string(item.set)}.flag())});
     }
   }
 }

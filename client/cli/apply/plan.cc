@@ -145,8 +145,16 @@ Result<Plan> make_plan(const Client& client, const ApplyFiles& files, const Appl
   Plan plan(client, files, options, std::move(*owners), std::move(*status));
   check_deletes(plan);
   for (const Kind& kind : kKinds)
-    if (const auto planned = files.sections.at(kind.section)->plan(plan); !planned)
-      return planned.error().with_message(fmt::format("{}: {}", kind.section, planned.error().message));
+    if (const auto planned = files.sections.at(kind.section)->plan(plan); !planned) {
+      // A copied line `owner` makes the plan read the things of another team, in order to remove them.
+      const bool may_be_foreign = planned.error().code == ErrorCode::unauthorized && !plan.left(kind.word).empty();
+      return planned.error().with_message(fmt::format(
+          "{}: {}{}", kind.section,
+          may_be_foreign ? fmt::format("the owner '{}' has some that the files lack, so first check the line `owner`. ",
+                                       files.owner)
+                         : "",
+          planned.error().message));
+    }
   for (Change& change : plan.changes) {
     if (change.details.empty()) continue;
     if (change.action == Change::Action::adopt) change.compare("owner", "", files.owner);

@@ -97,6 +97,7 @@ Result<void> hand_to_their_owners(const Plan& plan, OwnerLock& lock) {
 }  // namespace
 
 Result<void> validate(Plan& plan, OwnerLock& lock) {
+  Names lacking;  // several steps of a thing may need one right
   for (const Wave& wave : waves_of(plan)) {
     if (plan.findings.mistake_count > Findings::kMostMistakes) break;
     if (auto held = lock.renew(); !held) return held;
@@ -109,6 +110,8 @@ Result<void> validate(Plan& plan, OwnerLock& lock) {
         return error;
       const bool needs_login = error.code == unauthorized && plan.caller.principal == broker::kAnonymous;
       if (error.code == unauthorized) plan.lacks_right = true;
+      if (const auto* const right = error.missing_right(); right != nullptr && !right->grant.empty())
+        if (!lacking.insert(culprit_of(plan, id, error) + " " + right->grant).second) continue;
       plan.refuse(culprit_of(plan, id, error), needs_login ? kNeedsLogin : error.message);
     }
   }

@@ -2,12 +2,10 @@
 #pragma once
 
 #include <sluice/admin.h>
-#include <sluice/auth.h>
 
 namespace sluice::cli {
 
 /// Whether no read is denied to this client. The broker records denials, so a mere hint must not cause one.
 bool may_read_everything(const Admin& admin, std::chrono::milliseconds timeout);
-bool may_read_everything(const AuthStatus& status);
 
 }  // namespace sluice::cli

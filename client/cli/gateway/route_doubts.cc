@@ -50,6 +50,10 @@ void add_lost_guards(const std::string& name, const gateway::Route& route, const
       return into.push_back(fmt::format(
           "with --strip, the route '{}' reaches all paths of its target, also those of the closed route '{}'",
           wide.first, closed.first));
+    if (into.size() < kMostDoubts && !route.stream.empty() && wide.second->allow.empty() &&
+        wide.second->opens(*closed.second))
+      return into.push_back(
+          fmt::format("the public route '{}' streams the topic of the closed route '{}'", wide.first, closed.first));
     if (!wide.second->is_wider_than(*closed.second) || !takes_calls_of(place, guarded)) return;
     const std::string& path = place.path.size() > guarded.path.size() ? place.path : guarded.path;
     if (into.size() < kMostDoubts && std::ranges::count(map.serving(place.host, path), &wide) != 0)

@@ -209,7 +209,7 @@ std::vector<std::string> unknown_callers(const AuthRows& rows, const gateway::Ro
 }
 
 void note_obstacles(const GatewaySet& set, const gateway::Route& route, bool of_instances) {
-  note_all_obstacles(set, right_for(route), route, of_instances);
+  note_all_obstacles(set, right_for(route), of_instances ? route : gateway::Route(), of_instances);
 }
 
 void note_obstacles(const GatewaySet& set, const gateway::Webhook& webhook, bool of_instances) {

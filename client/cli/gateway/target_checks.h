@@ -10,7 +10,7 @@ namespace sluice::cli {
 int prepare_topic(const GatewaySet& set, const gateway::Route& route);
 int prepare_topic(const GatewaySet& set, const gateway::Webhook& webhook);
 
-// Without `of_instances`, they do not look whether gateways and services run.
+// Without `of_instances`, they do not look whether gateways and services run, or whether callers exist.
 void note_obstacles(const GatewaySet& set, const gateway::Route& route, bool of_instances = true);
 void note_obstacles(const GatewaySet& set, const gateway::Webhook& webhook, bool of_instances = true);
 

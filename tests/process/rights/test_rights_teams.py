@@ -119,6 +119,22 @@ class Teams(GatewayVerbs, GuardedGatewayTest):
         self.blog("gateway route set blog.x --path /billing/third --take-over", DENIED)
         self.run_as("billing", "apply -f -", file=BILLING[:-1] + ", billing.own: {path: /billing/own, service: billing, public: true}}")
 
+    def test_both_teams_learn_of_a_route_between_them(self):
+        file = "topics: {billing.paid: }\nroutes: {billing.live: {path: /pay/live, stream: billing.paid, allow: 'Issuer:typo', key: '{sub}'}}"
+        self.run_as("billing", "apply -f -", says="no issuer 'typo'", file=file)
+        self.local("auth allow blog --consume billing.paid")
+        said = self.blog("apply -f -", says="has the owner 'billing'", file="routes: {blog.x: {path: /pay, stream: billing.paid, public: true}}").err
+        self.assertIn("streams the topic of the closed route 'billing.live'", said)
+        said = self.run_as("billing", "diff -f -", says="opens the topic 'billing.paid' to everybody", file=file).err
+        self.assertIn("gets the paths around 'billing.live'", said)
+        self.assertIn("the route 'billing.live' and the route 'blog.x' overlap", str(self.told("status")["problems"]))
+
+    def test_denials_of_apply_are_plain(self):
+        said = self.blog("apply -f -", DENIED, file="webhooks: {blog.x: {topic: billing.paid, url: 'https://127.0.0.1/'}}").err
+        self.assertEqual(said.count("--consume billing.paid"), 1, said)
+        self.user("copier --read-keys 'apply/>' --monitor")
+        self.refused("diff", "-f", "-", given=b"owner: billing\ntopics: {blog.posts: }", status=DENIED, says=["check the line `owner`"], SLUICE_BROKER=self.lines["copier"])
+
     def test_a_list_of_apply_needs_the_rights_on_its_things(self):
         for line in ("route/billing.api", "webhook/billing.x", "setting/billing/db.pool", "policy/billing", "user/billing", "role/finance",
                      "topic/billing.paid\t9\t0", "queue/billing.q\t0\t1", "bucket/scans\t1\t0"):

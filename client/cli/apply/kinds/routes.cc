@@ -4,7 +4,6 @@
 #include "client/cli/apply/kinds.h"
 #include "client/cli/apply/kinds/gateway_items.h"
 #include "client/cli/auth/auth_table.h"
-#include "client/cli/base/own_rights.h"
 #include "client/cli/gateway/gateway_set.h"
 #include "client/cli/gateway/route_doubts.h"
 #include "client/cli/gateway/route_flags.h"
@@ -89,18 +88,37 @@ void check_overlaps(Plan& plan, const gateway::RouteClaims& before, const gatewa
   });
 }
 
-/// An owner learns of each foreign route that takes calls of its own, whichever came first.
-void warn_of_taken_calls(Plan& plan, const StoredRoutes& routes) {
+/// An owner learns of each route between its things and those of others, whichever came first.
+void warn_of_neighbours(Plan& plan, const StoredRoutes& routes, const Names& changed) {
+  const auto is_own = [&](const std::string& name) { return plan.files.things.contains(id_of(kRoute, name)); };
+  const auto warn = [&](const std::string& id, const std::string& text) {
+    if (plan.findings.warnings.size() < Findings::kMostMistakes)
+      plan.findings.warnings.push_back({plan.files.things.at(id), text});
+  };
   const gateway::RouteClaims claims = claims_of(routes);
   const gateway::RouteMap map(claims);
+  const auto foreign = [&](const std::string& name) {
+    const gateway::Place& place = claims.at(name)->place;
+    return fmt::format("the route {} at {}{} is not in the files", gateway::quote(name), place.host, place.path);
+  };
   for (const auto& [name, claim] : claims) {
-    if (!claim || plan.files.things.contains(id_of(kRoute, name))) continue;
-    for (const auto* const own : map.displaced_by(claim->place)) {
-      if (plan.findings.warnings.size() >= Findings::kMostMistakes) return;
-      if (const Place* const line = find_in(plan.files.things, id_of(kRoute, own->first)))
-        plan.findings.warnings.push_back(
-            {*line, fmt::format("the route {} at {}{} is not in the files, and takes calls of '{}'",
-                                gateway::quote(name), claim->place.host, claim->place.path, own->first)});
+    if (!claim || plan.findings.warnings.size() >= Findings::kMostMistakes) continue;
+    const StoredRoute& route = routes.at(name);
+    for (const auto* const outer : map.displaced_by(claim->place))
+      if (!is_own(name) && is_own(outer->first))
+        warn(id_of(kRoute, outer->first), fmt::format("{}, and takes calls of '{}'", foreign(name), outer->first));
+      else if (is_own(name) && !is_own(outer->first) && outer->second->place.path != "/" &&
+               !claim->takes_over(route.entry.flags))
+        warn(id_of(kRoute, name), fmt::format("{}, and gets the paths around '{}'", foreign(outer->first), name));
+    const std::string topic = route.value ? route.value->publish + route.value->stream : "", id = id_of("topic", topic),
+                      owner = plan.owners.owner_of(id),
+                      opens = fmt::format("opens the topic '{}' to {}", topic,
+                                          claim->allow.empty() ? "everybody" : "its callers");
+    if (plan.files.things.contains(id)) {
+      if (!is_own(name)) warn(id, fmt::format("{}, and {}", foreign(name), opens));
+    } else if (changed.contains(name) && !owner.empty() && owner != plan.files.owner) {
+      warn(id_of(kRoute, name),
+           fmt::format("the route '{}' {}, but that topic has the owner '{}'", name, opens, owner));
     }
   }
 }
@@ -108,7 +126,7 @@ void warn_of_taken_calls(Plan& plan, const StoredRoutes& routes) {
 /// The users, roles and issuers as the plan leaves them; nullopt: the caller may not read them.
 std::optional<AuthRows> planned_callers(const Plan& plan) {
   using namespace broker::auth_key;
-  if (!may_read_everything(plan.caller)) return std::nullopt;
+  if (!plan.caller.complete) return std::nullopt;
   auto keys = plan.admin.read_auth({std::string(kUsers), std::string(kRoles), std::string(kIssuers)}).get();
   if (!keys) return std::nullopt;
   std::map<std::string, std::optional<std::string>> planned;
@@ -120,7 +138,6 @@ std::optional<AuthRows> planned_callers(const Plan& plan) {
   return AuthRows(*keys);
 }
 
-/// Apply has these warnings among its hints, which `diff` does not run.
 void warn_of_unknown_callers(Plan& plan, const std::map<std::string, gateway::Route>& wanted, const Names& changed) {
   const auto rows = changed.empty() ? std::nullopt : planned_callers(plan);
   if (!rows) return;
@@ -185,8 +202,8 @@ class RouteSection final : public Section {
     }
     for (const auto& [set, routes] : sets) check_places(plan, routes, changed);
     for (const auto& [set, claims] : changes) check_overlaps(plan, before[set], claims);
-    if (plan.options.dry_run) warn_of_unknown_callers(plan, wanted_, changed);
-    for (const auto& [set, routes] : sets) warn_of_taken_calls(plan, routes);
+    warn_of_unknown_callers(plan, wanted_, changed);
+    for (const auto& [set, routes] : sets) warn_of_neighbours(plan, routes, changed);
     check_set_sizes(plan, kRoute, *stored, gateway::kMostRoutes);
     return {};
   }
