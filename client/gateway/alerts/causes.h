@@ -17,7 +17,8 @@ struct Cause {
 // the broker, and those of gateways that have Problem::about.
 inline constexpr std::string_view kOutagesOfAService = "service_without_instances policy_without_instances";
 /// The service may still answer during these.
-inline constexpr std::string_view kPartialOutages = "service_crash_loop split_without_instances instance_unreachable";
+inline constexpr std::string_view kPartialOutages =
+    "service_crash_loop split_without_instances instance_unreachable gateway_instance_refuses";
 /// These open only if no other outage of their culprit is known.
 inline constexpr std::string_view kSymptoms = "gateway_route_failing gateway_webhook_failing";
 // An outage explains these problems of a consumer group or a queue with the culprit's name.

@@ -62,6 +62,12 @@ void Backend::take(const InstanceChange& change) {
 void Backend::review() {
   if (const auto failure = service_.failure()) return report(*failure);
   if (!is_ready_) return;
+  if (!refusals_.empty()) {
+    std::set<std::string> up;
+    for (const Instance& instance : service_.instances())
+      if (instance.state == InstanceState::up) up.insert(instance.id);
+    std::erase_if(refusals_, [&](const auto& one) { return !up.contains(one.first); });
+  }
   review_identity();
   if (grpc_only_.empty() && !lacking_.is_raised()) return speaking_.clear();
   const Result<Choice> any = pick({}, {});
@@ -99,6 +105,18 @@ void Backend::report_no_instance(const Error& why) {
        in_mesh_.empty() && !identity_
            ? "Start the service. This lists its instances: sluice service list"
            : "Start the service, or make its instances fit its policy. This shows both: sluice mesh status"});
+}
+
+void Backend::note_refusal(const Choice& instance) {
+  Refusals& known = refusals_.try_emplace(instance.id, context_.problems, lower_cased(name_)).first->second;
+  if (++known.count != 3) return;
+  known.problem.raise(
+      {"instance_refuses",
+       "the instance " + quote(instance.id) + " of " + quote(name_) +
+           " is up, but takes no connection: its calls go to other instances",
+       "Start or remove it, and register it with --check. This shows its address and version: sluice service show " +
+           name_,
+       false});
 }
 
 void Backend::report(Problem problem) {

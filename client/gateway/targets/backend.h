@@ -30,11 +30,20 @@ class Backend {
   void report(Problem problem);
   /// A call has found none. That problem lasts until there is one.
   void report_no_instance(const Error& why);
+  /// A retry hides from callers that an instance takes no connection, so three in a row become a problem.
+  void note_refusal(const Choice& instance);
+  void note_answer(const Choice& instance) { refusals_.erase(instance.id); }
 
   std::size_t calls_under_way = 0;
   SlowCallers slow_callers;  ///< among these calls
 
  private:
+  struct Refusals {
+    Refusals(Problems& problems, std::string service) : problem(problems, std::move(service)) {}
+    std::uint64_t count = 0;
+    ProblemSlot problem;
+  };
+
   void follow();
   void look();
   void take(const InstanceChange& change);
@@ -49,6 +58,7 @@ class Backend {
   Service service_;
   std::set<std::string> in_mesh_;              ///< the keys of the instances with a `mesh` endpoint
   std::map<std::string, Endpoint> grpc_only_;  ///< those among them that are up with `--mesh grpc`
+  std::map<std::string, Refusals> refusals_;   ///< by the ids of instances that are up
   bool is_ready_ = false;
   ProblemSlot following_, calling_, lacking_, speaking_;
   Deadline next_look_, calls_work_;

@@ -169,6 +169,7 @@ class Forwarding final : public web::Task, web::Call::Events, MeshIdentity::Wait
     if (ends_by_revocation()) return;
     if (is_in_mesh() && (answer.status == 403 || answer.status >= 500) && takes_error_of_envoy(answer)) return;
     may_have_acted_ = true;
+    backend_.note_answer(choice_);
     if (answer.status == 503 && choice_.policy.retry && retry(Stage::waiting, "the instance answered with 503")) return;
     end_attempts();
     is_tunnel_ = answer.status == 101;
@@ -251,6 +252,7 @@ class Forwarding final : public web::Task, web::Call::Events, MeshIdentity::Wait
     // The only instance may have closed an idle connection.
     if (!other && stage == Stage::waiting && (failed_.size() == 1 || choice_.policy.retry)) other = pick({});
     if (!other || !budget_.take_retry(targets_.context.clock.steady())) return false;
+    if (stage == Stage::connecting) backend_.note_refusal(choice_);
     visit_.retried_from.push_back({choice_.version, choice_.id, why});
     call_.cancel();
     is_connected_ = awaits_room_ = false;

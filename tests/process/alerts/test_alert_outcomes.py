@@ -63,6 +63,19 @@ class MissingInstance(OutcomeTest):
         self.ends_once(alert)
 
 
+class DeadInstance(OutcomeTest):
+    def test_it_alerts_although_each_retry_succeeds(self):
+        _, dead = self.service(), self.service()
+        dead.close()
+        self.route("shop", service="orders")
+        watcher = self.watcher()
+        self.assertEqual({watcher.get("/shop").status for _ in range(8)}, {200})
+        alert, = wait_until(self.hook.alerts, "the alert", ALERT_LIMIT_S)
+        self.assertIn(f"'orders-{dead.port}' of 'orders' is up, but takes no connection", alert["text"])
+        self.platform().ask("PUT", f"/v1/agent/service/deregister/orders-{dead.port}")
+        self.ends_once(alert)
+
+
 class FailingWebhook(OutcomeTest):
     def post_to(self, status, records):
         self.receiver = self.service()
