@@ -42,6 +42,8 @@ class OutboundAlerts(WithProxy, BrokerTest):
                              ("no address", f"hush:hush@{FAR_HOST}"), ("certificate", stranger.url)):
             self.assertRegex(self.trial(self.near, HTTPS_PROXY=value), f"(?=.*HTTPS_PROXY).*{words}")
         self.assertIn("login", self.trial(f"http://{FAR_HOST}", http_proxy=self.proxy.url.replace("%40", "")))
+        self.proxy.status = 401
+        self.assertIn("login", self.trial(self.near, HTTPS_PROXY=self.proxy.url))
         self.assertEqual(self.secure.seen, [])
 
     def test_each_kind_of_answer_has_its_outcome(self):

@@ -157,7 +157,8 @@ void CurlTransfer::on_end(CURLcode code) {
 
 std::string CurlTransfer::fault_of_proxy(CURLcode code) const {
   const long tunnel = number(CURLINFO_HTTP_CONNECTCODE);
-  if (tunnel == kProxyWantsLogin || answer_.status == kProxyWantsLogin ||
+  // Tinyproxy answers a wrong password with 401.
+  if (tunnel == kProxyWantsLogin || tunnel == 401 || answer_.status == kProxyWantsLogin ||
       number(CURLINFO_PROXY_ERROR) == CURLPX_USER_REJECTED)
     return "needs a valid login. Put USER:PASSWORD@ before its host";
   if (tunnel >= 300) return fmt::format("refuses the tunnel with the status {}", tunnel);
