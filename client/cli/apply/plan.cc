@@ -122,9 +122,11 @@ TopicState Plan::need_topic(const Change& change, const std::string& name, bool 
   }
   const TopicState& state = topics.at(name);
   if (!state.exists)
-    refuse(change.id(), fmt::format("it needs the topic '{}'{}", name,
-                                    state.changes ? ", so leave that out of --delete"
-                                                  : ", which does not exist; add that to `topics`"));
+    refuse(
+        change.id(),
+        fmt::format("it needs the topic '{}'{}", name,
+                    state.changes ? ", so leave that out of --delete"
+                                  : ", which does not exist; add that to `topics`, or let its owner apply it first"));
   else if (on_disk && state.memory)
     refuse(change.id(), fmt::format("'{}' is a memory topic; name a topic on disk", name));
   return state;

@@ -124,6 +124,7 @@ std::optional<Ending> Course::judge_calls(const Findings& findings, SteadyTime n
 }
 
 std::string Course::try_to_pass(const Sight& sight, SteadyTime now, Orders& orders) {
+  if (now - since_ <= kLateEvidence) of_earlier_share_ = sight.findings;
   if (now - since_ >= std::min(kWarnAfter, std::max(rules_.each, kLateEvidence))) warn(sight.findings, orders);
   if (now < over_at_) return "a restart for changed settings, or an outage of the broker, has prolonged the step";
   Comparison busiest;
@@ -176,8 +177,9 @@ std::string Course::try_to_raise(const Sight& sight, SteadyTime now, Orders& ord
 void Course::warn(const Findings& findings, Orders& orders) {
   bool has_calls = false;
   for (const auto& [source, seen] : findings) {
-    const Comparison step = seen.since(before_step_[source]);
-    has_calls |= step.fresh.calls != step.fresh.refused;
+    const Tally fresh = seen.since(before_step_[source]).fresh;
+    has_calls |= fresh.calls != fresh.refused;
+    const Comparison step = seen.since(of_earlier_share_[source]);
     if (is_far_from_weight(step, rollout_.percent) && warned_.insert(source).second)
       orders.notes.push_back(
           fmt::format("{} has {} of {} calls in {}, which is far from {} %; clients of Consul and DNS ignore splits, "

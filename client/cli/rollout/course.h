@@ -82,6 +82,7 @@ class Course {
   SteadyTime over_at_;  ///< the step can pass from then on
   SteadyTime looked_at_, told_at_;
   Findings before_step_;
+  Findings of_earlier_share_;  ///< it also has the step's first seconds, in which reports of the last step arrive
   std::deque<std::pair<SteadyTime, Findings>> recent_;
   std::set<std::string> warned_;  ///< in this step
 };

@@ -133,6 +133,13 @@ TEST_F(RolloutCourse, ARestartForChangedSettingsRepeatsTheStep) {
   EXPECT_EQ(run(20s), "25");
 }
 
+TEST_F(RolloutCourse, LateSpansOfTheLastStepCauseNoWarning) {
+  run(4s);
+  sight.findings["spans"].old.calls = 5'000;
+  run(1min);
+  EXPECT_EQ(notes, "");
+}
+
 TEST_F(RolloutCourse, ManyGoodCallsDoNotHideACollapse) {
   ASSERT_EQ(run(5min), "50");
   sight.findings["log"].fresh.calls += 1'000'000;
@@ -181,7 +188,7 @@ TEST_F(RolloutCourse, EachStepNeedsItsOwnCalls) {
 }
 
 TEST_F(RolloutCourse, ItWarnsIfCallersIgnoreTheSplit) {
-  run(5s);
+  run(10s);  // earlier reports may belong to the last step
   sight.findings["spans"] = {{500}, {500}};
   run(1min);
   EXPECT_TRUE(notes.starts_with("2 has 500 of 1,000 calls in spans, which is far from 5 %")) << notes;
