@@ -1,6 +1,7 @@
 // The way by which calls reach one copy of a program: a plain port, or the mesh. The copy calls it in this order:
 //
-//   is_open ..., { program_started, takes_calls ..., drain, has_released_program ..., close_port }, has_finished ..., stop
+//   is_open ..., { before_start, program_started, takes_calls ..., drain, has_released_program ..., close_port },
+//   has_finished ..., stop
 //
 // step() comes in each turn before stop(). No function waits for the broker. Owner: the copy, on the main thread.
 #pragma once
@@ -25,6 +26,7 @@ class Ingress {
   virtual void step(KeptRegistration& registration) = 0;
   /// The time of the next step. Other threads end the wait for a signal if one is due earlier.
   virtual std::chrono::steady_clock::time_point due_at() const = 0;
+  virtual void before_start() {}
   virtual void program_started() = 0;
   virtual bool takes_calls() const = 0;
   /// Why the program is not ready for calls. It is empty during an ordinary start.

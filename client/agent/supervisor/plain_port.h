@@ -13,11 +13,13 @@ class PlainPort final : public Ingress {
  public:
   using Time = PortSurvey::Time;
 
-  /// With the port 0, the instance is up as soon as the program runs.
-  PlainPort(const Notes& notes, PortSurvey& survey, int port) : notes_(notes), survey_(survey), port_(port) {}
+  /// Without a port, the instance is up as soon as the program runs. With a check, the broker waits for the port.
+  PlainPort(const Notes& notes, PortSurvey& survey, const RegisterOptions& instance)
+      : notes_(notes), survey_(survey), port_(instance.port), is_checked_(!instance.check_path.empty()) {}
 
   void step(KeptRegistration& registration) override;
   Time due_at() const override { return look_at_; }
+  void before_start() override;
   void program_started() override;
   bool takes_calls() const override { return takes_calls_; }
   std::string obstacle() const override { return obstacle_; }
@@ -27,6 +29,8 @@ class PlainPort final : public Ingress {
   const Notes& notes_;
   PortSurvey& survey_;
   const int port_;
+  const bool is_checked_;
+  bool is_taken_ = false;  ///< another process has had the port since before this run
   Time started_at_, look_at_ = Time::max();
   bool takes_calls_ = false;
   std::string obstacle_;

@@ -16,6 +16,8 @@ class PortSurvey {
   /// Whether a socket of TCP or UDP waits at this port. It reads the kernel's lists, because a connection would use up a
   /// server that takes only one. Without these lists it returns true.
   bool is_open(int port, Time now);
+  /// The same with fresh lists. Without lists it returns false.
+  bool is_taken(int port) { return is_open(port, Time::max()) && has_lists_; }
   /// Whether an instance of the service is up and has its port open. Nothing: the broker has yet to answer.
   std::optional<bool> has_working_instance(Time now);
 

@@ -77,6 +77,7 @@ void ProgramCopy::send(int signal) const {
 
 Result<void> ProgramCopy::start(const std::map<std::string, std::string>& variables, Time now) {
   status_.reset();
+  ingress_.before_start();
   started_at_ = now;
   auto launched = context_.given.command.empty() ? Result<void>() : launch(variables);
   if (launched) {

@@ -81,9 +81,9 @@ CopySupervisor::CopySupervisor(const CopyContext& context, const Config& config,
       settings_(context, config) {
   const ScalingRules& rules = context.plan.rules;
   for (int number = 0; number < rules.most; ++number) {
-    // With --check, the broker decides.
-    const int port = context.plan.first.check_path.empty() ? context.plan.registration_of(number).port : 0;
-    Ingress* const ingress = mesh != nullptr ? &mesh->ingress_of(number) : &ports_.emplace_back(notes_, survey_, port);
+    const RegisterOptions instance = context.plan.registration_of(number);
+    Ingress* const ingress =
+        mesh != nullptr ? &mesh->ingress_of(number) : &ports_.emplace_back(notes_, survey_, instance);
     copies_.emplace_back(context, number, *ingress);
   }
   if (!context.given.backlog) return;

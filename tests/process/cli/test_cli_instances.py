@@ -14,11 +14,11 @@ class Copies(CopiesTest):
     def test_each_copy_has_its_number_ports_instance_and_log(self):
         port, sockets = self.ports_in_a_row(2)
         ids = f"mailer-{port}", f"mailer-{port + 1}"
-        for one in sockets:
-            one.listen()
         process = self.supervise(f"--instances 2 --port {port} --endpoint metrics=9100 --logs --traces",
                                  'echo "$OTEL_RESOURCE_ATTRIBUTES" >&2; ' + STAYS, PORT="1", SLUICE_INSTANCE="9")
         self.assertEqual([(one.number, one.port) for one in starts(process, 2)], [(0, str(port)), (1, str(port + 1))])
+        for one in sockets:
+            one.listen()
         self.await_states("mailer", dict.fromkeys(ids, "up"))
         shown = self.ok("service", "show", "mailer", "-o", "json").json()["instances"]
         self.assertEqual([[at["port"] for at in one["endpoints"]] for one in shown], [[port, 9100], [port + 1, 9101]])
@@ -66,10 +66,20 @@ class Copies(CopiesTest):
 
 
 class Ports(CopiesTest):
+    def test_the_listener_of_another_program_brings_no_instance_up(self):
+        port, (other,) = self.ports_in_a_row(1)
+        other.listen()
+        self.ok("service", "register", "db", "--address", "127.0.0.1:1")
+        watch = self.start("service", "watch")
+        next_line(watch.stdout)
+        done = self.run_cli(*words_of(f"--port {port} --check tcp --check-every 0.1", "sleep 1; exit 1"))
+        self.assertIn(f"another process already listens at the port {port}", done.err)
+        self.assertEqual(set(iter(lambda: next_line(watch.stdout).split()[2], "gone")), {"starting"})
+
     def test_an_instance_waits_for_its_port_but_not_for_ever_if_it_is_alone(self):
         port, sockets = self.ports_in_a_row(3)
+        starts(self.supervise(f"--instances 2 --port {port}"), 2)
         sockets[0].listen()
-        self.supervise(f"--instances 2 --port {port}")
         wait_until(lambda: f"nothing listens at the port {port + 1}" in self.run_cli("service", "show", "mailer").out.decode(), "it tells the reason")
         await_note(self.start("service", "run", "alone", "--port", str(port + 2), "--", "sleep", "600"), "gets calls from now on")
         self.await_states("alone", {f"alone-{port + 2}": "up"})
