@@ -10,7 +10,7 @@ namespace {
 
 /// advance() is called each kBookTick. A gap of kStopped between two calls means that the thread was stopped.
 constexpr Nanos kBookTick = std::chrono::milliseconds(500), kStopped = std::chrono::seconds(1);
-constexpr Nanos kClosedGrace = std::chrono::seconds(1);
+constexpr Nanos kClosedGrace = std::chrono::seconds(1), kClientsMoveFor = std::chrono::seconds(4);
 constexpr Nanos kEagerInterval = std::chrono::seconds(1), kEagerFor = std::chrono::minutes(1);
 constexpr Nanos kSilenceWindow = std::chrono::seconds(15);
 constexpr std::size_t kFewSilent = 5;
@@ -207,7 +207,9 @@ void LeaseBook::closed(const std::string& key, SteadyTime steady) {
   const auto place = entries_.find(key);
   Lease* const lease = connection_of(place);
   if (lease == nullptr) return;
-  lease->renewed = now_;
+  // Around an election, healthy clients leave their node, and may need over a second for the next one. `failing_since` lies
+  // ahead only after begin().
+  lease->renewed = std::max<SteadyTime>(now_, lease->failing_since - kStartGrace + kClientsMoveFor);
   lease->closed = true;
   lease->silent = false;
   schedule(place);

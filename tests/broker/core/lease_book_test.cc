@@ -92,6 +92,17 @@ TEST_F(LeaseBookTest, TheTimeOfAStoppedThreadDoesNotCount) {
   EXPECT_EQ(status("a"), suspect);
 }
 
+TEST_F(LeaseBookTest, AClientHasTimeToChangeItsNodeAfterAnElection) {
+  add("a", connection_check(passing));
+  book_.begin(now_);
+  book_.heard("a", std::nullopt, now_);
+  book_.closed("a", now_);
+  run(4900ms);
+  EXPECT_EQ(status("a"), passing);
+  run(100ms);
+  EXPECT_EQ(status("a"), critical);
+}
+
 TEST_F(LeaseBookTest, AConnectionKeepsItsStatusOverASilenceAndIsDownASecondAfterItsEnd) {
   book_.begin(now_);
   add("a", connection_check(starting));
