@@ -103,7 +103,7 @@ void Backend::report_no_instance(const Error& why) {
   lacking_.raise(
       {"no_instance", "the service " + why.message,
        in_mesh_.empty() && !identity_
-           ? "Start the service. This lists its instances: sluice service list"
+           ? "Start the service, or repair its failing check. This shows both: sluice service show " + name_
            : "Start the service, or make its instances fit its policy. This shows both: sluice mesh status"});
 }
 
