@@ -148,7 +148,7 @@ void Tracker::see(Alert alert, bool is_planned) {
   }
   entry.alert = std::move(alert);
   entry.sightings = is_planned ? 0 : std::min(entry.sightings + 1, kRoundsToOpen);
-  entry.absences = 0;
+  entry.absences = entry.held_rounds = 0;
   entry.unknown_for = {};
 }
 
@@ -159,6 +159,9 @@ void Tracker::age(const BrokerAnswer& answer) {
     if (const auto heir = std::ranges::find_if(kin, &Entry::is_seen); heir != kin.end()) {
       entry.alert.text = (*heir)->alert.text;
       entry.alert.advice = (*heir)->alert.advice;
+      // The first cause is repaired, and calls still fail. The rising severity makes that a post.
+      if ((*heir)->alert.code == "gateway_route_failing" && ++entry.held_rounds > kRoundsToEnd)
+        entry.alert.severity = Severity::error;
       entry.alert.is_fading = false;
       entry.absences = 0;
       entry.unknown_for = {};

@@ -40,6 +40,9 @@ std::uint64_t habit_hash(const CallSorter::Call& call) {
   return with_credentials(hash_with(shape_hash(call.request), call.caller), call.request);
 }
 
+/// A caller whose login fails has no name, so only its credentials tell that it used to succeed.
+std::uint64_t login_hash(const web::Head& request) { return with_credentials(3, request); }
+
 /// A GET of the same URL should succeed for other callers, too.
 std::uint64_t page_hash(const CallSorter::Call& call) {
   if (call.request.method != "GET") return habit_hash(call);
@@ -56,6 +59,10 @@ void CallSorter::take(const Call& call, SteadyTime now) {
   } else if (call.reason.empty() || call.reason == refusals::kServiceError.reason) {
     if (call.status < 500) return take_client_error(call, now);
     if (!is_provoked(call, now)) take_failure(std::to_string(call.status));
+  } else if (call.reason == refusals::kLoginRequired.reason) {
+    if (const std::uint64_t login = login_hash(call.request); login == login_hash({}) || !knows(login)) return;
+    ++results_.missed;
+    if (results_.failed == 0) results_.reason = call.reason;
   } else if (call.status == 499) {
     if (call.waited >= std::max(kLeastHang, kTimesTheUsualWait * usual_wait_))
       take_failure(std::string(refusals::kTimedOut.reason));
@@ -81,7 +88,8 @@ bool CallSorter::take_if_overdue(Nanos waited) {
 void CallSorter::learn(const Call& call) {
   usual_wait_ = succeeded_.empty() ? call.waited : (3 * usual_wait_ + call.waited) / 4;
   succeeded_.resize(kRememberedCalls);
-  for (const std::uint64_t hash : {shape_hash(call.request), page_hash(call), habit_hash(call)})
+  for (const std::uint64_t hash :
+       {shape_hash(call.request), page_hash(call), habit_hash(call), login_hash(call.request)})
     succeeded_[hash % kRememberedCalls] = static_cast<std::uint32_t>(hash >> 32);
 }
 

@@ -127,7 +127,8 @@ TEST_F(Alerts, AllOutagesOfAServiceShareOneThatLastsUntilTheLastIsOver) {
             "2a +service_without_instances/billing;");
   EXPECT_EQ(rounds(9, {{"service_crash_loop", "billing"}}), "");
   one.own = {failing_route()};
-  EXPECT_EQ(rounds(99, {}), "");
+  EXPECT_EQ(rounds(99, {}), "5a +service_without_instances/billing;") << "the instances are back, and fail";
+  EXPECT_EQ(last_posted.text, "a fails: 500");
   one.own = {};
   EXPECT_EQ(rounds(9), "5a -service_without_instances/billing;");
 }

@@ -104,6 +104,16 @@ TEST_F(RouteOutcomes, CallersWhoGiveUpShowAHangUnlessAnswersAreAlwaysSlow) {
   EXPECT_FALSE(sorter.take_if_overdue(Millis(30'000)));
 }
 
+TEST_F(RouteOutcomes, ARefusedLoginCountsOnlyIfItsCredentialsUsedToSucceed) {
+  const web::Head bare, known{.fields = {{"Authorization", "Bearer a"}}},
+      guessed{.fields = {{"Authorization", "Bearer b"}}};
+  for (const web::Head* request : {&bare, &known}) sorter.take({*request, "User:a", 200}, {});
+  for (const web::Head* request : {&bare, &guessed}) sorter.take({*request, "address", 401, "login_required"}, {});
+  EXPECT_EQ(sorter.collect().missed, 0U);
+  sorter.take({known, "address", 401, "login_required"}, {});
+  EXPECT_EQ(sorter.collect().missed, 1U);
+}
+
 TEST(WebhookOutcomes, TwoFailedAttemptsAreAFaultUntilAPostSucceeds) {
   using namespace std::chrono_literals;
   Judge judge;
