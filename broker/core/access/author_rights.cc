@@ -3,8 +3,10 @@
 #include <fmt/core.h>
 
 #include "broker/core/access/denial.h"
+#include "broker/core/tables/config_layers.h"
 #include "protocol/base/words.h"
 #include "protocol/gateway/webhook.h"
+#include "protocol/platform/label.h"
 
 namespace sluice::broker {
 namespace {
@@ -20,6 +22,17 @@ bool has_right_by_a_role(const AuthView& auth, const std::string& principal, con
 
 bool is_called_by_address(const ItemTarget& target) {
   return target.right.resource == Resource::service && !target.is_subject && !target.name.empty();
+}
+
+/// The user who deploys a service has `--configure` for it, and often neither `--call` nor `--serve`.
+bool configures_target(const Access& access, const ItemTarget& target) {
+  for (std::string_view service = target.name; !service.empty(); service = without_last_word(service)) {
+    if (service != kAllServices &&
+        access.allows_all_below({Resource::config, Operation::alter}, fmt::format("config/{}/", service)))
+      return true;
+    if (!target.is_subject) break;
+  }
+  return false;
 }
 
 }  // namespace
@@ -43,6 +56,9 @@ Result<ItemTarget> ItemTarget::of(const gateway::ItemKey& item, std::string_view
 std::string ItemTarget::missing_in(const Access& access) const {
   const std::string deciding = is_subject ? access.deciding_service(right.operation, name) : name;
   if (name.empty() || access.allows(right, deciding)) return {};
+  if (right.resource == Resource::service && configures_target(access, *this) &&
+      access.denying_rule({Resource::service, Operation::call}, deciding) == nullptr)
+    return {};
   return deciding.empty() ? name : deciding;
 }
 

@@ -68,6 +68,17 @@ class Teams(GatewayVerbs, GuardedGatewayTest):
         self.assert_no_way_stores(ROUTE, public("/x", service="billing"), 403, DENIED, "--call billing")
         self.assert_no_way_stores(ROUTE, public("/x", newer_target="billing"), 400, 1, "newer_target")
 
+    def test_the_user_who_configures_a_service_may_open_it(self):
+        self.local("auth allow blog --configure shop --configure application --write-keys config/billing/a")
+        self.blog("gateway route add blog.x /x --service shop --public")
+        self.blog("gateway route set blog.x --request shop.price")
+        self.assertEqual(self.problems(), ["no_gateway"])
+        for service in ("billing", "application", "shop.other"):
+            self.blog(f"gateway route set blog.x --service {service}", DENIED)
+        self.local("auth deny blog --call shop")
+        for target in ("--service shop", "--request shop.tax"):
+            self.blog(f"gateway route set blog.x {target}", DENIED)
+
     def test_an_old_value_needs_the_right_again(self):
         revision = self.told("route add blog.x /x --service billing --public")["revision"]
         self.local(f"backup {self.scratch / 'backup'} --all")
