@@ -1,4 +1,4 @@
-// What a target learns of a caller's credentials and trace.
+// The credentials and the trace that a target gets from a caller.
 #include <gtest/gtest.h>
 
 #include "client/gateway/visits/passed_fields.h"
