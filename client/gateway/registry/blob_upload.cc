@@ -178,6 +178,9 @@ class BlobUpload final : public Call {
     if (is_absence(error)) return refuse(unknown_upload());
     if (error.code == ErrorCode::in_use)
       return refuse({kOutOfOrder, "Another request has continued this upload. A GET of it tells its size."});
+    if (error.code == ErrorCode::no_space)
+      depot_.upkeep.note_refused_size(
+          std::max<std::uint64_t>(upload_.id().empty() ? 0 : upload_.size(), request_.length.value_or(0)));
     const bool is_final = error.code == ErrorCode::no_space || error.code == ErrorCode::too_large ||
                           error.code == ErrorCode::limit_reached;
     is_final && !upload_.id().empty() ? drop(error) : Call::on_error(error);

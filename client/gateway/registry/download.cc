@@ -7,6 +7,7 @@
 
 #include "client/gateway/registry/call.h"
 #include "client/images/names.h"
+#include "protocol/platform/image_rights.h"
 
 namespace sluice::gateway::registry {
 namespace {
@@ -15,7 +16,10 @@ class Download final : public Call {
  public:
   using Call::Call;
 
-  void begin(const broker::Access&) override { is_blob() ? find_blob() : find_manifest(); }
+  void begin(const broker::Access& rights) override {
+    may_push_ = rights.allows(broker::kToPush, broker::repository_rule_name(endpoint_.repository));
+    is_blob() ? find_blob() : find_manifest();
+  }
 
  private:
   bool is_blob() const { return endpoint_.kind == Endpoint::Kind::blob; }
@@ -27,7 +31,9 @@ class Download final : public Call {
         if (!is_usable) return refuse({kBlobUnknown, "This blob is damaged, or no manifest refers to it."});
         offer(endpoint_.reference, "application/octet-stream", blob.size_bytes);
       };
-      is_head() ? check_blob(endpoint_.reference, blob, answer) : answer(true);
+      if (!is_head()) return answer(true);
+      // Only a pusher can repair a blob, so other callers must not use up the checks.
+      may_push_ ? check_blob(endpoint_.reference, blob, answer) : answer(!blob.marked);
     };
     depot_.store.find_blob(endpoint_.repository, endpoint_.reference, step<images::LinkedBlob>(found));
   }
@@ -73,6 +79,7 @@ class Download final : public Call {
 
   /// Hashing would be most of a pull's work. Each chunk has a checksum, and clients check the digest of a blob.
   void open(const std::string& digest) {
+    opened_ = digest;
     depot_.bucket
         .read(digest, {.from = range_.from, .length = range_.length, .catch_up = false, .check_digest = !is_blob()})
         .then(step<ObjectReader>([this](ObjectReader reader) {
@@ -103,9 +110,12 @@ class Download final : public Call {
 
   void on_error(const Error& error) override {
     if (is_blob() && is_damage(error) && transfer_.turn()) depot_.checks.note(endpoint_.reference, false);
+    if (error.code == ErrorCode::unauthorized && !opened_.empty()) depot_.upkeep.note_denied_read(opened_);
     Call::on_error(error);
   }
 
+  bool may_push_ = false;
+  std::string opened_;  ///< a digest
   int status_ = 200;
   web::Fields fields_;
   ByteRange range_;

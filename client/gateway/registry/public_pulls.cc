@@ -8,6 +8,8 @@
 #include "client/gateway/base/json_text.h"
 #include "client/gateway/visits/passed_fields.h"
 #include "protocol/platform/image_rights.h"
+#include "protocol/transport/web/ip_address.h"
+#include "protocol/transport/web/url.h"
 
 namespace sluice::gateway::registry {
 namespace {
@@ -17,6 +19,13 @@ constexpr const char* kAnonymousToken = "anonymous";
 std::string secret_in(Credential credential) {
   return credential.form == Credential::Form::basic ? parts_of_basic(credential.text).second
                                                     : std::string(credential.text);
+}
+
+bool names_loopback(std::string_view host) {
+  const auto url = web::parse_url(std::string("http://").append(host));
+  if (!url) return false;
+  const auto address = web::IpAddress::parse(url->host);
+  return address ? address->is_loopback() : url->host == "localhost";
 }
 
 }  // namespace
@@ -46,6 +55,8 @@ std::optional<std::string> token_challenge(const web::Fields& request, bool is_h
            std::string_view(".-_:[]").find(c) != std::string_view::npos;
   };
   if (host.empty() || !std::ranges::all_of(host, is_plain)) return std::nullopt;
+  // Behind an unknown TLS proxy, a realm with http would make the client send its secret in plaintext.
+  if (!is_https && !names_loopback(host)) return std::nullopt;
   return fmt::format(R"(Bearer realm="{}://{}/v2/_token",service="sluice")", is_https ? "https" : "http", host);
 }
 

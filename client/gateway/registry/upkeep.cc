@@ -2,13 +2,14 @@
 
 #include "client/gateway/registry/failure.h"
 #include "protocol/base/log.h"
+#include "protocol/platform/object_row.h"
 
 namespace sluice::gateway::registry {
 namespace {
 
 /// The first collection comes early, or a gateway that restarts often would never collect.
 constexpr Millis kEarlyCollection = std::chrono::minutes(5);
-constexpr Millis kReviewFailureAfter = std::chrono::minutes(2);
+constexpr Millis kReviewFailureAfter = std::chrono::minutes(2), kRereadDamageAfter = std::chrono::hours(1);
 
 }  // namespace
 
@@ -74,18 +75,36 @@ void Upkeep::note_damage(const std::string& digest) {
   if (damaged_.size() < kMostDamaged) damaged_.insert(digest);
 }
 
+void Upkeep::note_denied_read(const std::string& digest) {
+  if (damaged_.empty()) note_damage(digest);
+}
+
+void Upkeep::note_refused_size(std::uint64_t bytes) { refused_bytes_ = std::max(refused_bytes_, bytes); }
+
 /// Clients may not try again for days, so the registry itself finds out whether the cause is gone.
 void Upkeep::review_failure() {
   if (damaged_.empty() && !failed_call_.is_raised()) return;
   next_review_.set(kReviewFailureAfter);
+  if (is_reading_) return;
   if (damaged_.empty()) return try_upload();
   const std::string digest = *damaged_.begin();
-  const auto judge = [this, digest](const Result<void>& whole) {
-    if (!whole && is_damage(whole.error())) return report(whole.error());
+  const auto rows = bucket_.rows({.prefix = object_key(digest), .limit = 1});
+  const auto row = rows.empty() ? std::nullopt : decode_object_row(rows.front().value);
+  const std::string upload = row ? row->upload : std::string();
+  if (row && last_damage_ && last_damage_->upload == upload && context_.clock.steady() < last_damage_->read_again_at)
+    return report(last_damage_->error);
+  const auto judge = [this, digest, upload](const Result<void>& whole) {
+    is_reading_ = false;
+    if (!whole && is_damage(whole.error())) {
+      last_damage_ = Damage{upload, whole.error(), context_.clock.steady() + kRereadDamageAfter};
+      return report(whole.error());
+    }
+    if (!whole && whole.error().code == ErrorCode::unauthorized) return report(whole.error());
     if (!whole && !is_absence(whole.error())) return;
     damaged_.erase(digest);
     review_failure();
   };
+  is_reading_ = true;
   images::read_through(bucket_, digest, context_.on_loop(life_, judge));
 }
 
@@ -94,16 +113,18 @@ void Upkeep::try_upload() {
   const auto begun = [this](const Result<Upload>& upload) {
     if (!upload) return;
     upload->abort().forget();
+    refused_bytes_ = 0;
     if (damaged_.empty()) failed_call_.clear();
   };
   bucket_.usage().then(context_.on_loop(life_, [this, begun](const Result<BucketUsage>& usage) {
-    if (usage)
-      return bucket_.upload({.expected_size = BucketOptions().chunk_bytes}).then(context_.on_loop(life_, begun));
+    const std::uint64_t bytes = refused_bytes_ + BucketOptions().chunk_bytes;
+    if (usage) return bucket_.upload({.expected_size = bytes}).then(context_.on_loop(life_, begun));
     if (is_absence(usage.error())) failed_call_.clear();
   }));
 }
 
 void Upkeep::note_push() {
+  refused_bytes_ = 0;
   if (!has_met_damage_) failed_call_.clear();
 }
 

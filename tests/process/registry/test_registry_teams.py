@@ -61,11 +61,22 @@ class TwoTeams(GuardedRegistryTest):
         wait_until(lambda: denials("blog") == wanted, "the broker has the denials")
         self.assertEqual(denials("shop"), {})
 
+    def test_head_reads_a_blob_only_for_a_pusher(self) -> None:
+        reader = self.client_of(self.nobody, f"reader --pull {ORDERS}")
+        target, key = f"{ORDERS}/blobs/{digest_of(SECRET)}", f"objects.oci.index object/{digest_of(SECRET)}"
+        row = self.local(f"kv get {key}").lines()[0].replace(f":{len(SECRET)} ", f":{len(SECRET) + 1} ")
+        self.local(f"kv put {key} '{row}'")  # the chunk no longer fits
+        expect(reader.ask("HEAD", target), 200)
+        expect(self.shop.ask("HEAD", target), 404)
+
     def test_a_rule_for_anonymous_opens_only_pulls_of_its_repositories(self) -> None:
         self.blog.push(POSTS, "1", b"public")
         self.local("auth allow ANONYMOUS --consume '>' --own-images 'blog/>'")
         challenge = f'Bearer realm="http://{self.nobody.address}/v2/_token",service="sluice"'
         wait_until(lambda: expect(self.nobody.get(""), 401).headers["WWW-Authenticate"] == challenge, "the gateway has the rule")
+        for host, scheme in (("localhost:5000", "Bearer"), ("[::1]:5000", "Bearer"), ("images.example", "Basic"), ("192.0.2.1", "Basic")):
+            self.assertEqual(expect(self.nobody.get("", Host=host), 401).headers["WWW-Authenticate"].split()[0], scheme)
+        self.assertEqual(expect(self.shop.get("_token"), 200).headers["Cache-Control"], "no-store")
         guest, shop = (Registry(one.gateway, Authorization="Bearer " + one.get("_token").json()["token"]) for one in (self.nobody, self.shop))
         for client in (self.nobody, guest, shop):
             self.assertEqual(client.pull(POSTS, "1"), [b"public"])
