@@ -293,8 +293,9 @@ struct Finder {
     for (const MarkedService& service : registry.marked) marked_service(service);
     for (const std::string& name : registry.unavailable)
       add(Severity::warning, "service_without_instances", fmt::format("no instance is up of '{}'", name),
-          "`sluice service show NAME` has their checks; `sluice service remove` removes instances that are gone for "
-          "good",
+          fmt::format("`sluice service show {}` has their checks; `sluice service remove` removes instances that are "
+                      "gone for good",
+                      name),
           lower_cased(name));
     for (const std::string& name : registry.refusing)
       add(Severity::warning, "settings_refused",

@@ -117,11 +117,13 @@ std::optional<Problem> Outcomes::problem_of(const std::string& key, const std::s
   if (!route || !route->target || (reason == refusals::kUnavailable.reason && route->target->has_instance()))
     return std::nullopt;
   const std::string culprit = culprit_of(route->given);
+  const bool is_about_logins = reason == "401" || reason == "403" || reason == refusals::kLoginRequired.reason;
   return Problem{kRouteFailing,
                  fmt::format("the route {} fails: calls of {} {}", quote(name), failing_target_text(route->given),
                              symptom_text(reason)),
-                 fmt::format("Look at the target's log and its last change. `sluice tail {}` shows the calls. The "
+                 fmt::format("Look at {}the target's log and its last change. `sluice tail {}` shows the calls. The "
                              "problem ends when calls succeed",
+                             is_about_logins ? "`sluice changes` for a changed issuer or user, and at " : "",
                              names.access_topic()),
                  true, culprit.empty() ? name : culprit};
 }
