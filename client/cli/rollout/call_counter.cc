@@ -100,6 +100,8 @@ void CallCounter::take_access(const std::string& topic, std::int64_t offset, std
   const std::string_view reason = text("reason");
   const auto status = value_in<std::int64_t>(call["status"]);
   const bool has_failed = status >= 500 || reason == "caller_left" || reason == "bad_answer" || reason == "timed_out";
+  // A framework answers the preflights of CORS, however broken the handlers are.
+  if (text("method") == "OPTIONS" && !has_failed && status < 400) return;
   count(text("version"), has_failed, !has_failed && status >= 400, [&] {
     return fmt::format(R"(value.version = "{}" and value.{})", version_,
                        status >= 500 ? "status >= 500"

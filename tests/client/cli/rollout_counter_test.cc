@@ -40,6 +40,11 @@ TEST(RolloutCounter, ACallThatAHealthCheckCausesIsNoEvidence) {
   EXPECT_EQ(counts_of_call(fmt::format(R"("trace_id":"{}")", check_traceparent(7).substr(3, 32))), "0/0 0/0");
 }
 
+TEST(RolloutCounter, APreflightCountsOnlyIfItFails) {
+  EXPECT_EQ(counts_of_call(R"("method":"OPTIONS")"), "0/0 0/0");
+  EXPECT_EQ(counts_of_call(R"("method":"OPTIONS","status":500)"), "1/1 0/0");
+}
+
 TEST(RolloutCounter, UnansweredCallsAreThoseOfThisRolloutAndOfLiveGateways) {
   CallCounter counter("s", "2");
   counter.begin(10s);
