@@ -6,6 +6,7 @@ namespace sluice::gateway {
 namespace {
 
 constexpr Nanos kShortRest = std::chrono::seconds(1);
+constexpr Nanos kGatherFor = Millis(1);
 /// A worker does not tell that its topic is gone, so an idle webhook asks too.
 constexpr Nanos kIdleClearanceEvery = std::chrono::seconds(30);
 
@@ -56,7 +57,7 @@ void Sender::start() {
       .then(context_.on_loop(worker_life_, [this](Result<sluice_work::Worker> made) {
         if (!made) return start_later(made.error());
         worker_ = std::move(*made);
-        ask_for_job();
+        await_job(worker_.next());
         begin_clearance();
       }));
 }
@@ -104,23 +105,33 @@ void Sender::set_places() {
 // ---- The jobs ----
 
 /// The job becomes a Post at once, so that it goes back if this worker has stopped meanwhile.
-bool Sender::ask_for_job() {
-  auto next = worker_.next();
-  const bool is_there = next.ready();
+void Sender::await_job(const Pending<sluice_work::Job>& next) {
   next.then([context = &context_, queue = queue_,
              take = context_.on_loop(worker_life_, std::bind_front(&Sender::on_job, this)),
              give_up = context_.on_loop(worker_life_, std::bind_front(&Sender::start_later, this))](
                 Result<sluice_work::Job> job) {
     job ? take(std::make_shared<Post>(context, queue, std::move(*job))) : give_up(job.error());
   });
-  return is_there;
 }
 
 void Sender::on_job(std::shared_ptr<Post> post) {
-  const bool has_more = ask_for_job();
   admit(std::move(post));
-  // Jobs that have come together share one clearance.
-  if (!has_more && !arrived_.empty()) begin_clearance();
+  // A callback for each job would pass the library's thread.
+  auto next = worker_.next();
+  for (; next.ready(); next = worker_.next()) {
+    auto job = next.get();
+    if (!job) return start_later(job.error());
+    admit(std::make_shared<Post>(&context_, queue_, std::move(*job)));
+  }
+  await_job(next);
+  if (!arrived_.empty()) gather();
+}
+
+/// A clearance costs more than a post. So right after one, the next waits a moment for a full set of jobs.
+void Sender::gather() {
+  const SteadyTime now = context_.clock.steady();
+  if (now >= gathers_until_ || arrived_.size() >= pace_.places(now)) return begin_clearance();
+  next_clearance_.set(gathers_until_ - now);
 }
 
 void Sender::admit(std::shared_ptr<Post> post) {
@@ -175,7 +186,8 @@ void Sender::on_cleared(const Result<Cleared>& cleared) {
                      {[this](const Attempt& attempt) { on_tried(attempt); }, [this, place] { on_ended(place); }});
     }
   }
-  arrived_.empty() ? next_clearance_.set(kIdleClearanceEvery) : begin_clearance();
+  gathers_until_ = context_.clock.steady() + kGatherFor;
+  arrived_.empty() ? next_clearance_.set(kIdleClearanceEvery) : gather();
 }
 
 void Sender::on_ended(Posts::iterator post) {

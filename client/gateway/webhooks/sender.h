@@ -34,11 +34,11 @@ class Sender {
   void start();
   void stop();
   void start_later(const Error& why);
-  /// Returns whether the answer is there already.
-  bool ask_for_job();
+  void await_job(const Pending<sluice_work::Job>& next);
   bool is_selected(const Record& record) const { return webhook_.key.empty() || record.key == webhook_.key; }
   void on_job(std::shared_ptr<Post> post);
   void admit(std::shared_ptr<Post> post);
+  void gather();
   void begin_clearance();
   void on_cleared(const Result<Cleared>& cleared);
   void on_tried(const Attempt& attempt);
@@ -62,7 +62,7 @@ class Sender {
   ReadAhead ahead_;
   std::uint32_t places_ = 0;
   std::size_t wanted_bytes_ = 0;  ///< of a record that found no memory
-  SteadyTime rest_ends_{0};
+  SteadyTime rest_ends_{0}, gathers_until_{0};
   bool drains_ = false;
   WebhookFigures figures_;
   ProblemSlot problem_, refused_address_;
