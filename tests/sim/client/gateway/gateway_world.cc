@@ -144,11 +144,18 @@ void GatewayWorld::move_receiver() {
 // ---- Checks ----
 
 void GatewayWorld::check() {
-  site_.run_until([this] { return writers_->is_settled() ? "" : "a writer has no answer"; });
   site_.run_until([this]() -> std::string {
+    if (!writers_->is_settled()) return "a writer has no answer";
     for (const auto& gateway : site_.gateways) {
       if (!gateway->serves()) return "a gateway does not serve";
-      if (!gateway->problems.present.empty()) return gateway->problems.present.front().text;
+      if (gateway->problems.present.empty()) continue;
+      const Problem problem = gateway->problems.present.front();
+      // Only a success shows that a route or a webhook works again.
+      if (problem.code.ends_with("_failing") && one_in(20)) {
+        writers_->publish();
+        std::next(pages_.begin(), static_cast<std::ptrdiff_t>(site_.random.below(pages_.size())))->open(any_gateway());
+      }
+      return problem.text;
     }
     return site_.scheduler.now() < site_.separated_until ? "a way is blocked" : "";
   });
