@@ -69,7 +69,12 @@ class DeadInstance(OutcomeTest):
         dead.close()
         self.route("shop", service="orders")
         watcher = self.watcher()
-        self.assertEqual({watcher.get("/shop").status for _ in range(8)}, {200})
+
+        def call():
+            """The gateway picks at random, so no fixed number of calls surely tries the dead instance three times."""
+            self.assertEqual(watcher.get("/shop").status, 200)
+            return watcher.metric('problems{code="instance_refuses"}')
+        wait_until(call, "the problem")
         alert, = wait_until(self.hook.alerts, "the alert", ALERT_LIMIT_S)
         self.assertIn(f"'orders-{dead.port}' of 'orders' is up, but takes no connection", alert["text"])
         self.platform().ask("PUT", f"/v1/agent/service/deregister/orders-{dead.port}")
