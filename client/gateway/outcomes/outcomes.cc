@@ -63,10 +63,13 @@ Evidence Outcomes::collect() {
   const auto growth = [](std::uint64_t from, std::uint64_t to) {
     return static_cast<std::uint32_t>(to < from ? to : to - from);
   };
-  for (const auto& [name, now] : posted_)
-    add(kWebhookCase + name, {.good = growth(before[name].delivered, now.delivered),
-                              .missed = growth(before[name].failed, now.failed),
-                              .reason = now.last_error});
+  for (auto& [name, now] : posted_) {
+    const std::uint32_t good = growth(before[name].delivered, now.delivered);
+    // A success outweighs the failures of its round, so a failure that came after it counts in the next one.
+    if (good > 0 && now.failed > before[name].failed && !now.last_error.empty()) --now.failed;
+    add(kWebhookCase + name,
+        {.good = good, .missed = growth(before[name].failed, now.failed), .reason = now.last_error});
+  }
   return own;
 }
 
