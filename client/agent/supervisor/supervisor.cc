@@ -210,7 +210,9 @@ void CopySupervisor::take_in_foreground(const SupervisorSignals::Signal& signal)
   ProgramCopy& copy = copies_.front();
   const bool is_sidecar = context_.given.command.empty();
   if (signal.meaning == SupervisorSignals::Meaning::stop || (is_sidecar && signal.number == SIGQUIT)) {
-    if (!has_started_) return stop_all([number = signal.number] { return shell_status(W_EXITCODE(0, number)); });
+    // A sidecar has started for its users once it is ready, which is one turn before its copy starts.
+    if (!has_started_ && !(is_sidecar && copy.ingress().is_open()))
+      return stop_all([number = signal.number] { return shell_status(W_EXITCODE(0, number)); });
     const bool is_first = !stops_since_, has_ended = copy.status() || copy.is_idle();
     if (is_first) stop_all();
     if (is_first && !has_ended && (signal.number == SIGTERM || is_sidecar)) return;

@@ -8,6 +8,7 @@ import threading
 
 from broker import wait_until
 from cli import LIMIT_S
+from http_service import HttpService
 from mesh_agents import StandInTest, becomes, says
 
 PROGRAM = ["sh", "-c", "trap 'echo program ends; exit 3' TERM; echo program starts $COLOR; sleep 600 & wait"]
@@ -48,6 +49,12 @@ class Process(ListenerTest):
         agent = self.agent("pay", "envoy", "", PROGRAM)
         self.await_questions(agent, "/ready")
         self.assertEqual((agent.stop(), agent.folder.exists(), "program starts" in agent.log()), (143, False, False))
+
+    def test_a_sidecar_ends_with_0_from_the_moment_when_it_is_ready(self):
+        for _ in range(3):
+            agent = self.agent("pay", "envoy", "--drain 0")
+            wait_until((agent.folder / "ready").exists, "the sidecar is ready", LIMIT_S, pause_s=0.001)
+            self.assertEqual(agent.stop(), 0)
 
     def test_envoy_starts_again_and_never_outlives_the_agent(self):
         agent = self.behind_envoy(self.listen(0).getsockname()[1]).await_up()
@@ -117,6 +124,14 @@ class Checks(ListenerTest):
         wait_until(is_reported, "the status has a warning")
         self.local("service policy pay --mesh on")
         wait_until(lambda: not is_reported(), "the warning ends")
+
+    def test_a_check_has_the_mark_that_rollouts_skip(self):
+        program, parents = HttpService(), []
+        self.addCleanup(program.close)
+        program.scripts["/health"] = lambda call: parents.append(call.headers["traceparent"])
+        self.behind_envoy(program.port, "--check /health").until(lambda: len(parents) >= 2, "checks twice")
+        self.assertNotEqual(parents[0], parents[1])
+        self.assertRegex(str(parents[0]), f"^00-[0-9a-f]{{8}}{b'check'.hex()}[0-9a-f]{{14}}-[0-9a-f]{{16}}-00$")
 
     def test_a_path_with_a_redirect(self):
         server = self.enterContext(http.server.ThreadingHTTPServer(("127.0.0.1", 0), functools.partial(QuietFiles, directory=self.scratch)))
