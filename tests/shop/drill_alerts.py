@@ -1,4 +1,4 @@
-"""Twelve breakages of the shop each raise one alert, which lasts until the repair. A healthy shop raises none."""
+"""Thirteen breakages of the shop each raise one alert, which lasts until the repair. A healthy shop raises none."""
 import json
 import os
 import time
@@ -61,6 +61,14 @@ class Breakages(AlertDrill):
     def test_a_stuck_queue(self):
         shop = self.open("billing", per_second=0)
         self.one_alert("queue_no_workers", "'mailer'", lambda: shop.run_service("mailer", WORKERS["mailer"]), within_s=6.5 * MINUTES)
+
+    def test_a_worker_that_hangs_after_quick_jobs(self):
+        shop, jam = self.open("billing", per_second=0), self.scratch / "jam"
+        shop.run_service("mailer", f"-- sluice work shop.invoices --queue mailer -- sh -c 'while [ -e {jam} ]; do sleep 1; done'")
+        shop.wait_for("a done job", lambda: json.loads(shop.sluice("queue", "describe", "mailer", "--output", "json"))["done"])
+        jam.touch()
+        shop.keep_ordering(0.2)
+        self.one_alert("queue_stuck", "'mailer'", jam.unlink, within_s=7.5 * MINUTES)
 
     def test_a_dead_job(self):
         shop = self.open("billing", "mailer", per_second=0)

@@ -54,6 +54,13 @@ struct QueueCauseList {
   }
   /// The time for which jobs have been ready while their partitions finished none.
   std::int64_t stalled_ms() const { return jobs.ready == 0 ? 0 : std::min(jobs.oldest_ready_ms, jobs.ready_idle_ms); }
+  /// Running jobs explain a stall for as long as the earlier jobs of this queue suggest.
+  std::int64_t tolerated_stall_ms() const {
+    constexpr std::int64_t kMargin = 5;
+    if (jobs.running == 0) return kLongStallMs;
+    if (jobs.longest_work_ms <= 0) return kLongRunMs;
+    return std::clamp(jobs.longest_work_ms, kLongStallMs / kMargin, kLongRunMs / kMargin) * kMargin;
+  }
 
   void service() {
     if (!jobs.is_whole())
@@ -125,8 +132,7 @@ struct QueueCauseList {
                        command("delete"), command("mute")),
            {},
            jobs.oldest_unattended_ms >= kLongStallMs});
-    else if (stalled_ms() >= (jobs.running == 0 ? kLongStallMs : kLongRunMs) && !has_stopped_reading() &&
-             !has("unreadable") && !has("failing"))
+    else if (stalled_ms() >= tolerated_stall_ms() && !has_stopped_reading() && !has("unreadable") && !has("failing"))
       add({"stuck",
            true,
            fmt::format("{} ready, and none has been done for {}. {} running at {}.", sum_is(jobs.ready),

@@ -77,7 +77,8 @@ JobSums JobSums::of_partition(std::string_view topic, const pb::LedQueue& led, c
                .idle_ms = led.idle_ms(),
                .ready_idle_ms = led.ready() > 0 ? led.idle_ms() : INT64_MAX,
                .failures_in_a_row = led.failures_in_a_row(),
-               .failing_ms = led.failing_ms()};
+               .failing_ms = led.failing_ms(),
+               .longest_work_ms = led.longest_work_ms()};
   if (led.waiting() > 0) sums.next_due_in_ms = led.next_due_in_ms();
   take_sample_jobs(topic, led, sums);
   take_obstacles(topic, led, sums);
@@ -95,8 +96,8 @@ void JobSums::add(const JobSums& other) {
                            &JobSums::dead_total, &JobSums::purged_total, &JobSums::expired_total, &JobSums::lost_total,
                            &JobSums::held_bytes, &JobSums::spool_bytes, &JobSums::failures_in_a_row})
     this->*count += other.*count;
-  for (const auto age :
-       {&JobSums::oldest_ready_ms, &JobSums::oldest_unattended_ms, &JobSums::oldest_dead_ms, &JobSums::failing_ms})
+  for (const auto age : {&JobSums::oldest_ready_ms, &JobSums::oldest_unattended_ms, &JobSums::oldest_dead_ms,
+                         &JobSums::failing_ms, &JobSums::longest_work_ms})
     this->*age = std::max(this->*age, other.*age);
   for (const auto age : {&JobSums::idle_ms, &JobSums::ready_idle_ms}) this->*age = std::min(this->*age, other.*age);
   if (other.next_due_in_ms) next_due_in_ms = std::min(next_due_in_ms.value_or(INT64_MAX), *other.next_due_in_ms);

@@ -43,6 +43,7 @@ struct JobSums {
   std::int64_t idle_ms = INT64_MAX, ready_idle_ms = INT64_MAX;
   std::uint64_t failures_in_a_row = 0;  ///< since the last done job of each partition
   std::int64_t failing_ms = 0;          ///< since the first of them
+  std::int64_t longest_work_ms = 0;     ///< that a done job has taken; 0 = it is not known
 
   std::optional<SampleJob> longest_running = {}, last_retried = {}, last_dead = {}, last_lost = {};
   std::optional<SampleJob> blocker = {};  ///< it blocks most others

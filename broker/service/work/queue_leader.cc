@@ -115,7 +115,7 @@ void QueueLeader::review(std::optional<std::size_t> idle_workers) {
   if (index.memory.used_bytes > index.limit_bytes() && room() == 0) spool_->press();
   fresh_waits_ = fresh_jobs_lack_memory(board_, options());
   spool_->poke();
-  progress_.follow(state(), shard_.context.clock.steady());
+  progress_.follow(state(), index.count(JobState::running) != 0, shard_.context.clock.steady());
   log_->commit_soon();
   arm_timer(time);
 }
@@ -336,10 +336,11 @@ void QueueLeader::add_figures(pb::LedQueue& into) {
   if (unread_since_ms_ && into.unread() != 0)
     into.set_oldest_ready_ms(std::max(into.oldest_ready_ms(), time.wall_ms - *unread_since_ms_));
   const SteadyTime steady = shard_.context.clock.steady();
-  progress_.follow(state(), steady);
+  progress_.follow(state(), into.running() != 0, steady);
   into.set_idle_ms(progress_.idle_for(steady).count());
   into.set_failures_in_a_row(progress_.failures_in_a_row());
   into.set_failing_ms(progress_.failing_for(steady).count());
+  into.set_longest_work_ms(progress_.longest_work().count());
   into.set_leader_epoch(led.state.leader_epoch(replica_.log().term()).value_or(LeaderEpoch(-1)).value);
   into.set_unstable(size_of({std::clamp(state().next, end(), led.state.end_offset()), led.state.end_offset()}));
   if (const auto open = led.state.oldest_transaction(); open && into.unstable() != 0)

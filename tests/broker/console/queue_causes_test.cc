@@ -78,6 +78,19 @@ TEST_F(QueueCauses, ReadyJobsWithoutProgressAreAWarningWhateverTheCause) {
   EXPECT_EQ(codes(), "paused! queue_paused! ");
 }
 
+TEST_F(QueueCauses, AHangingJobIsAWarningSoonerIfEarlierOnesWereQuick) {
+  led().set_ready(50);
+  led().set_running(1);
+  led().set_oldest_ready_ms(90 * kOneMinuteMs);
+  for (const auto& [longest_s, tolerated_min] : {std::pair{2, 5}, {240, 20}, {7'200, 60}}) {
+    led(0).set_longest_work_ms(longest_s * 1'000LL);
+    led().set_idle_ms(tolerated_min * kOneMinuteMs - 1);
+    EXPECT_EQ(codes(), "workers_busy ") << longest_s;
+    led().set_idle_ms(tolerated_min * kOneMinuteMs);
+    EXPECT_EQ(codes(), "stuck! queue_stuck! ") << longest_s;
+  }
+}
+
 TEST_F(QueueCauses, FailuresAreAWarningWhileNoJobSucceeds) {
   led().set_running(1);
   set(led().mutable_last_retried(), 0);
