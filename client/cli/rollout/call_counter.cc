@@ -25,13 +25,14 @@ Value value_in(simdjson::simdjson_result<simdjson::dom::element> json) {
 constexpr std::string_view kProbeAgents[] = {"Consul Health Check", "kube-probe/", "Envoy/HC",
                                              "ELB-HealthChecker/",  "GoogleHC/",   "Prometheus/"};
 
-/// Returns nothing for a health check. The attributes have the present and the earlier names of OpenTelemetry.
+/// Returns nothing for a health check, and for a preflight that has succeeded. The attributes have the present and the
+/// earlier names of OpenTelemetry.
 std::optional<Tally> tally_of_span(std::string_view item) {
   using namespace otlp;
   if (is_trace_of_check(bytes_in(item, span::kTrace)) ||
       bytes_in(item, span::kName).find("grpc.health.v1.Health") != std::string_view::npos)
     return std::nullopt;
-  bool refused = false;
+  bool refused = false, is_preflight = false;
   for (const std::string_view pair : all_in(item, span::kAttributes)) {
     const std::string_view key = bytes_in(pair, otlp::kKey);
     const auto text = [&] {
@@ -42,10 +43,12 @@ std::optional<Tally> tally_of_span(std::string_view item) {
     if ((key == "user_agent.original" || key == "http.user_agent") &&
         std::ranges::any_of(kProbeAgents, [told = text()](std::string_view one) { return told.starts_with(one); }))
       return std::nullopt;
+    if (key == "http.request.method" || key == "http.method") is_preflight = text() == "OPTIONS";
     if (key == "http.response.status_code" || key == "http.status_code") refused |= text().starts_with('4');
     if (key == "rpc.grpc.status_code" || key == "rpc.response.status_code") refused |= text() != "0" && text() != "OK";
   }
   const bool failed = number_in(bytes_in(item, span::kStatus), span::kStatusCode) == span::kErrorStatus;
+  if (is_preflight && !failed && !refused) return std::nullopt;
   return Tally{.calls = 1, .failed = failed ? 1U : 0U, .refused = refused && !failed ? 1U : 0U};
 }
 

@@ -84,7 +84,7 @@ class RolloutWithoutRoutes(RolloutSetUp, GatewayTest):
         self.assertEqual(done.lines()[-1], "      1.5.0 gets no calls any more.  next: sluice trace --service orders --version 1.5.0 --errors")
         self.assertIn(otlp.trace_id(next(ids) - 1), self.follow_advice(done).out.decode())
 
-    def test_the_spans_of_health_checks_are_no_evidence_but_those_with_4xx_are(self):
+    def test_the_spans_of_health_checks_and_preflights_are_no_evidence_but_those_with_4xx_are(self):
         receiver, checked, parents = otlp.start(self), self.service("checked"), []
         checked.scripts["/health"] = lambda call: parents.append(call.headers["traceparent"])
         self.ok("service", "register", "other", "--address", f"127.0.0.1:{checked.port}", "--check", "/health", "--check-every", "1")
@@ -98,7 +98,8 @@ class RolloutWithoutRoutes(RolloutSetUp, GatewayTest):
         spans = [otlp.span(parents[0][3:35], 1, kind=otlp.SERVER), otlp.span(1, 1, "/grpc.health.v1.Health/Check", kind=otlp.SERVER)]
         spans += [otlp.span(1, 1, kind=otlp.SERVER, attributes=one) for one in (
             {"user_agent.original": "Consul Health Check"}, {"http.user_agent": "kube-probe/1.31"},
-            {"http.response.status_code": 401}, {"http.status_code": "404"}, {"rpc.grpc.status_code": 16})]
+            {"http.request.method": "OPTIONS", "http.response.status_code": 204}, {"http.method": "OPTIONS"},
+            {"http.request.method": "OPTIONS", "http.response.status_code": 401}, {"http.status_code": "404"}, {"rpc.grpc.status_code": 16})]
         receiver.export(otlp.traces("orders", spans * 3, version="1.5.0"))
         rollout.ends(3, "9 of 9 calls got a client error")
 
