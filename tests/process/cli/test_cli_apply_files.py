@@ -51,6 +51,7 @@ routes:
   r: {path: /r, service: s, public: maybe}      # true or false
   s:
     deadline: soon                              # 30s
+  t: {path: a --b, check: true, public: true}   # 'a --b' must begin with '/', and have up to 1,024 bytes. host names
 webhooks: [w]                                   # no dash
 """
         said = dict(re.findall(r"shop.yaml:(\d+): (.*)", self.is_refused(text).err))

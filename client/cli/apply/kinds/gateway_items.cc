@@ -36,7 +36,10 @@ std::optional<std::string> define_item(const Entry& entry, std::string_view kind
 }
 
 void refuse_item(const Entry& entry, std::string why) {
-  for (std::size_t at = 0; (at = why.find(" --", at)) != std::string::npos;) why.erase(++at, 2);
+  // A file's keys are the flags without their dashes. The text between the quotes may be the user's, so it stays.
+  const std::size_t first_quote = why.find('\''), last_quote = why.rfind('\'');
+  for (std::size_t at = why.size(); at > 0 && (at = why.rfind(" --", at - 1)) != std::string::npos;)
+    if (at < first_quote || at > last_quote) why.erase(at + 1, 2);
   for (const Entry& member : entry.members())
     if (why.substr(0, why.find_first_of(" :")) == "--" + member.key)
       return member.findings->add(member.place(), why.substr(2));
