@@ -1,6 +1,7 @@
 // `sluice gateway status`.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <sluice/inspection.h>
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -197,9 +198,20 @@ ordered_json survey_json(const GatewaySet& set, const SetSurvey& survey) {
   return json;
 }
 
+/// The gateways' state lies in the cluster. A node knows the cluster's own problems also without a majority.
+int complain_of_survey(const GatewaySet& set, const Error& why) {
+  const std::string_view attempt = "cannot read the state of the gateways";
+  if (why.retriable || why.code == ErrorCode::timed_out)
+    if (const auto report = set.admin().problems(set.timeout).get())
+      for (const ClusterProblem& problem : report->problems)
+        if (problem.severity == "error")
+          return set.session.complain(fmt::format("{}: {}", attempt, visible(problem.text)), visible(problem.advice));
+  return set.session.complain(attempt, why);
+}
+
 int show_gateway_status(const GatewaySet& set, const GatewayOptions& given) {
   const auto survey = survey_set(set);
-  if (!survey) return set.session.complain("cannot read the state of the gateways", survey.error());
+  if (!survey) return complain_of_survey(set, survey.error());
   const int printed =
       set.session.print(given.wants_json() ? config_json(survey_json(set, *survey)) : survey_text(set, *survey));
   if (!given.wants_json() && set.names.set == gateway::kDefaultName)

@@ -55,6 +55,8 @@ class TwoDeadNodes(ClusterAlerts):
         self.await_calm(*watches)
         lost = self.nodes[:2]  # the gateways have connected to the first one
         self.lose(lost)
+        watches[0].hook.await_alert("firing", "groups_without_leader")
+        self.refused("gateway", "status", "--timeout", "2", "--broker", str(self.nodes[2].data), says=["have no leader", "two of its three nodes"])
 
         def bring_back():
             for node in lost:
