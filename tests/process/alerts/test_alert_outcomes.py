@@ -100,6 +100,15 @@ class FailingWebhook(OutcomeTest):
         self.local("produce out", given=b"x\n")
         self.ends_once(alert)
 
+    def test_a_lone_failure_right_after_a_success_alerts_at_its_second_attempt(self):
+        receiver = self.service()
+        receiver.scripts["/"] = lambda call: call.wfile.write(status_line(200 if b"".join(call.pieces()) == b"good" else 500))
+        self.local("topic create out --partitions 1")
+        self.local(f"gateway webhook add acme --topic out --url http://127.0.0.1:{receiver.port}")
+        self.watcher()
+        self.local("produce out --key a", given=b"good\nbad\n")
+        self.assertEqual(wait_until(self.hook.alerts, "the alert", ALERT_LIMIT_S)[0]["code"], "gateway_webhook_failing")
+
     def test_a_410_alerts_until_the_queue_is_resumed(self):
         _, alert = self.post_to(410, records=1)
         self.assertEqual(alert["code"], "gateway_webhook_paused")

@@ -9,6 +9,7 @@ from console_api import Api
 from consul import Consul
 from gateway_verbs import GatewayVerbs
 from gateways import GatewayTest, GuardedGatewayTest
+from issuer import Issuer
 
 DENIED, DIFFERS = 78, 3
 ROUTE, HOOK = "sluice-gateway/route/blog.x", "sluice-gateway/webhook/blog.x"
@@ -180,6 +181,21 @@ class Teams(GatewayVerbs, GuardedGatewayTest):
             self.blog(f"gateway {kind} set blog.x --take-over", DENIED)
             self.verb(f"{kind} set blog.x --take-over")
         wait_until(lambda: not front.metric('problems{code="author_lacks_right"}'), "the problem ends")
+
+    def test_an_author_from_an_outside_issuer_has_the_rights_of_its_roles(self):
+        issuer = Issuer()
+        self.addCleanup(issuer.close)
+        self.local(f"auth issuer add corp {issuer.url} --audience sluice --logins --role groups:blog=bloggers")
+        self.local("auth allow Role:bloggers --write-keys 'sluice-gateway/route/blog.>' --call blog")
+        anna = Consul(self.node, token=issuer.token(groups=["blog"]))
+        self.addCleanup(anna.close)
+        wait_until(lambda: anna.ask("PUT", f"/v1/kv/{ROUTE}", public("/x", service="blog")).status == 200, "the broker has the issuer's keys")
+        answer = anna.ask("PUT", f"/v1/kv/{ROUTE}", public("/x", service="billing"))
+        self.assertEqual((answer.status, b"--call billing" in answer.body), (403, True), answer.body)
+        self.assertEqual(self.problems(), ["no_gateway"])
+        self.local("auth forget Role:bloggers --call blog")
+        self.assertEqual(self.problems(), ["no_gateway", "author_lacks_right"])
+        self.assertIn("User:corp:anna", str(self.told("status")["problems"]))
 
     def test_an_instance_at_the_address_of_another_team_is_named(self):
         port = self.service("billing").port
