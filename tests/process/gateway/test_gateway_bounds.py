@@ -164,10 +164,15 @@ class Bounds(GatewayTest):
         for nth in range(100):
             self.route(f"m{nth}", check=True, meter=True, limits=["1/m"])
         tokens = [signer.token(str(nth)).encode() for nth in range(1001)]
-        calls = b"".join(b"GET /m%d HTTP/1.1\r\nHost: h\r\nX-Api-Key: %s\r\n\r\n" % (nth, token) for token in tokens for nth in range(100))
+
+        def send_calls():
+            """The socket's timeout covers a whole sendall(), so one for all calls would fail on a slow machine."""
+            for token in tokens:
+                caller.sendall(b"".join(b"GET /m%d HTTP/1.1\r\nHost: h\r\nX-Api-Key: %s\r\n\r\n" % (nth, token) for nth in range(100)))
+            caller.sendall(b"GET / HTTP/1.0\r\n\r\n")
         with self.capped(140) as front:
             caller = front.connect()
-            threading.Thread(target=caller.sendall, args=(calls + b"GET / HTTP/1.0\r\n\r\n",), daemon=True).start()
+            threading.Thread(target=send_calls, daemon=True).start()
             answers = read_until(caller)
             self.assertEqual((answers.count(b"HTTP/1.1 204"), answers.count(b'"overloaded"')), (100_000, 100))
             front.await_problem("too_many_callers")
