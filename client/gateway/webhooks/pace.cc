@@ -9,6 +9,7 @@ namespace sluice::gateway {
 namespace {
 
 constexpr std::uint32_t kPostsAtATime = 8, kFailuresOfAnOutage = 5;
+constexpr Nanos kDeliveryCountsFor = Millis(50);
 
 }  // namespace
 
@@ -32,8 +33,26 @@ std::uint32_t Pace::places(SteadyTime now) const {
 
 void ReadAhead::note_record(bool is_selected, std::size_t bytes) {
   constexpr std::size_t kMostJobs = 1'000, kMostBytes = 1U << 20;
-  const std::size_t wanted = is_selected ? jobs_ * (kPostsAtATime - 1) / kPostsAtATime : jobs_ + 1;
-  jobs_ = static_cast<std::uint32_t>(std::min({wanted, kMostJobs, kMostBytes / (bytes + 1)}));
+  most_ = std::min(kMostJobs, kMostBytes / (bytes + 1));
+  for_skips_ = std::min(is_selected ? for_skips_ * (kPostsAtATime - 1) / kPostsAtATime : for_skips_ + 1, most_);
+}
+
+void ReadAhead::note_delivery(SteadyTime now) {
+  constexpr std::size_t kMostJobs = 64;
+  if (deliveries_.size() == kPostsAtATime + kMostJobs) deliveries_.pop_front();
+  deliveries_.push_back(now);
+}
+
+/// The first posts don't count, because those of a slow receiver can end together too.
+std::uint32_t ReadAhead::jobs(SteadyTime now) const {
+  const auto recent =
+      static_cast<std::size_t>(deliveries_.end() - std::ranges::upper_bound(deliveries_, now - kDeliveryCountsFor));
+  const std::size_t for_posts = recent > kPostsAtATime ? recent - kPostsAtATime : 0;
+  return static_cast<std::uint32_t>(std::min(for_skips_ + for_posts, most_));
+}
+
+SteadyTime ReadAhead::busy_until() const {
+  return deliveries_.size() > kPostsAtATime ? deliveries_.rbegin()[kPostsAtATime] + kDeliveryCountsFor : SteadyTime(0);
 }
 
 }  // namespace sluice::gateway

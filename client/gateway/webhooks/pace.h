@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <string_view>
 
 #include "protocol/base/clock.h"
@@ -27,15 +28,21 @@ class Pace {
   SteadyTime pause_ends_{0};
 };
 
-/// The further jobs that a webhook with a key takes, because most of them need no post. The number settles where they
-/// hold about eight selected records, so the other gateways still get their share of the posts.
+/// The jobs that a webhook takes beyond its posts under way. They are few enough that the other gateways get their share.
+/// - Most records of a webhook with a key need no post. That part settles where it holds about eight selected records.
+/// - A quick receiver would wait for the broker after each post. That part is what it takes in 50 ms, up to 64 jobs.
 class ReadAhead {
  public:
   void note_record(bool is_selected, std::size_t bytes);
-  std::uint32_t jobs() const { return jobs_; }
+  void note_delivery(SteadyTime now);
+  std::uint32_t jobs(SteadyTime now) const;
+  /// From then on, the past deliveries add no job.
+  SteadyTime busy_until() const;
 
  private:
-  std::uint32_t jobs_ = 0;
+  std::size_t for_skips_ = 0;
+  std::size_t most_ = 0;               ///< by the size of the last record
+  std::deque<SteadyTime> deliveries_;  ///< the latest ones, in their order
 };
 
 }  // namespace sluice::gateway

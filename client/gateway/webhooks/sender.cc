@@ -6,7 +6,8 @@ namespace sluice::gateway {
 namespace {
 
 constexpr Nanos kShortRest = std::chrono::seconds(1);
-constexpr Nanos kGatherFor = Millis(1);
+/// A job that waits longer for its post needs a new clearance, because secrets and rights end.
+constexpr Nanos kClearanceLasts = Millis(100);
 /// A worker does not tell that its topic is gone, so an idle webhook asks too.
 constexpr Nanos kIdleClearanceEvery = std::chrono::seconds(30);
 
@@ -31,6 +32,7 @@ void Sender::define(std::string_view value) {
   stop();
   sent_.clear();
   pace_ = {};
+  ahead_ = {};
   figures_.last_error.clear();
   refused_address_.clear();
   if (!given)
@@ -64,7 +66,7 @@ void Sender::start() {
 
 void Sender::stop() {
   worker_life_.renew();
-  topic_id_.clear();
+  cleared_ = {};
   set_places();
   give_back();
   worker_ = {};
@@ -97,8 +99,11 @@ void Sender::set_places() {
   else
     rest_ends_ = std::max(rest_ends_, now + kShortRest / 10);
   if (const SteadyTime until = std::max(rest_ends_, pace_.pause_ends()); now < until) next_places_.set(until - now);
-  std::uint32_t places = drains_ || topic_id_.empty() || now < rest_ends_ ? 0 : pace_.places(now);
-  if (places > 1 && !webhook_.key.empty()) places += ahead_.jobs();
+  std::uint32_t places = drains_ || cleared_.topic_id.empty() || now < rest_ends_ ? 0 : pace_.places(now);
+  if (places > 1) {
+    places += ahead_.jobs(now);
+    if (now < ahead_.busy_until()) next_places_.set(ahead_.busy_until() - now);
+  }
   if (std::exchange(places_, places) != places) worker_.set_parallel(places);
 }
 
@@ -124,26 +129,18 @@ void Sender::on_job(std::shared_ptr<Post> post) {
     admit(std::make_shared<Post>(&context_, queue_, std::move(*job)));
   }
   await_job(next);
-  if (!arrived_.empty()) gather();
-}
-
-/// A clearance costs more than a post. So right after one, the next waits a moment for a full set of jobs.
-void Sender::gather() {
-  const SteadyTime now = context_.clock.steady();
-  if (now >= gathers_until_ || arrived_.size() >= pace_.places(now)) return begin_clearance();
-  next_clearance_.set(gathers_until_ - now);
+  clear_arrived();
 }
 
 void Sender::admit(std::shared_ptr<Post> post) {
   if (places_ == 0) return;
-  // The posts of an earlier worker may still be under way.
-  if (webhook_.key.empty() && arrived_.size() + clearing_.size() + sent_.size() >= places_) return rest();
   const Record& record = post->record();
   const std::size_t bytes =
       record.key.value_or("").size() + record.value.value_or("").size() + record.encoded_headers.size();
-  const std::uint32_t was_ahead = ahead_.jobs();
+  const SteadyTime now = context_.clock.steady();
+  const std::uint32_t was_ahead = ahead_.jobs(now);
   ahead_.note_record(is_selected(record), bytes);
-  if (ahead_.jobs() < was_ahead) set_places();
+  if (ahead_.jobs(now) < was_ahead) set_places();
   auto memory = outlet_.reserve(is_selected(record) ? bytes : 0);  // another record stays only for a moment
   if (!memory) {
     wanted_bytes_ = bytes;
@@ -161,6 +158,11 @@ void Sender::give_back() {
   arrived_.clear();
 }
 
+/// A clearance costs more than a post, so new jobs gather while enough cleared ones are left.
+void Sender::clear_arrived() {
+  if (arrived_.size() > waiting_.size()) begin_clearance();
+}
+
 void Sender::begin_clearance() {
   if (clearance_ || drains_) return;
   clearing_.swap(arrived_);
@@ -171,30 +173,35 @@ void Sender::begin_clearance() {
 void Sender::on_cleared(const Result<Cleared>& cleared) {
   clearance_.reset();
   if (!cleared) return start_later(cleared.error());
-  if (topic_id_.empty()) topic_id_ = cleared->topic_id;
-  if (topic_id_ != cleared->topic_id) return start_later({ErrorCode::conflict});
+  if (!cleared_.topic_id.empty() && cleared_.topic_id != cleared->topic_id) return start_later({ErrorCode::conflict});
+  cleared_ = *cleared;
+  cleared_until_ = context_.clock.steady() + kClearanceLasts;
   problem_.clear();
   set_places();
-  for (auto& post : std::exchange(clearing_, {})) {
-    if (!is_selected(post->record())) {
-      post->skip();
-    } else if (!sent_.empty() && sent_.size() >= pace_.places(context_.clock.steady())) {
-      waiting_.push_back(std::move(post));
-    } else if (!post->is_lost()) {
-      const auto place = sent_.insert(sent_.end(), std::move(post));
-      (*place)->send(outlet_, url_, *cleared,
-                     {[this](const Attempt& attempt) { on_tried(attempt); }, [this, place] { on_ended(place); }});
-    }
+  for (auto& post : std::exchange(clearing_, {}))
+    is_selected(post->record()) ? waiting_.push_back(std::move(post)) : post->skip();
+  next_clearance_.set(kIdleClearanceEvery);
+  send_waiting();
+}
+
+void Sender::send_waiting() {
+  const std::uint32_t places = std::max(pace_.places(context_.clock.steady()), 1U);
+  for (; !waiting_.empty() && sent_.size() < places; waiting_.pop_front()) {
+    if (waiting_.front()->is_lost()) continue;
+    const auto place = sent_.insert(sent_.end(), std::move(waiting_.front()));
+    (*place)->send(outlet_, url_, cleared_,
+                   {[this](const Attempt& attempt) { on_tried(attempt); }, [this, place] { on_ended(place); }});
   }
-  gathers_until_ = context_.clock.steady() + kGatherFor;
-  arrived_.empty() ? next_clearance_.set(kIdleClearanceEvery) : gather();
+  clear_arrived();
 }
 
 void Sender::on_ended(Posts::iterator post) {
   sent_.erase(post);
-  if (waiting_.empty()) return;
-  arrived_.splice(arrived_.begin(), waiting_);
-  begin_clearance();
+  if (!waiting_.empty() && context_.clock.steady() >= cleared_until_) {
+    arrived_.splice(arrived_.begin(), waiting_);
+    if (arrived_.size() > places_) arrived_.resize(places_);  // the receiver has become slow, so the rest goes back
+  }
+  send_waiting();
 }
 
 void Sender::on_tried(const Attempt& attempt) {
@@ -209,6 +216,7 @@ void Sender::on_tried(const Attempt& attempt) {
   if (attempt.kind == Kind::delivered) {
     ++figures_.delivered;
     pace_.note_success();
+    ahead_.note_delivery(context_.clock.steady());
     return set_places();
   }
   ++figures_.failed;

@@ -1,8 +1,8 @@
-// This gateway's worker of one webhook's queue. Each job passes three lists:
+// This gateway's worker of one webhook's queue. Each job passes four lists:
 //
-//   arrived --a Clearance begins--> clearing --it holds--> sent --> its outcome
+//   arrived --a Clearance begins--> clearing --it holds--> waiting --a place among the posts--> sent --> its outcome
 //
-// A job that was read ahead may find no place among the posts. It is then `waiting`, and arrives again when a post ends.
+// A waiting job arrives again if the last clearance has grown old.
 //
 // Invariants: it creates no queue. No job is sent or skipped by a definition that was outdated when the job arrived. The
 // gateway's own troubles use no attempt. Thread safety: the loop's thread. Owner: Webhooks.
@@ -38,9 +38,10 @@ class Sender {
   bool is_selected(const Record& record) const { return webhook_.key.empty() || record.key == webhook_.key; }
   void on_job(std::shared_ptr<Post> post);
   void admit(std::shared_ptr<Post> post);
-  void gather();
+  void clear_arrived();
   void begin_clearance();
   void on_cleared(const Result<Cleared>& cleared);
+  void send_waiting();
   void on_tried(const Attempt& attempt);
   void on_ended(Posts::iterator post);
   /// Gives back the jobs that are not sent.
@@ -55,14 +56,14 @@ class Sender {
   Webhook webhook_;
   web::Url url_;
   sluice_work::Worker worker_;
-  std::string topic_id_;  ///< at the worker's first clearance
+  Cleared cleared_;  ///< by this worker's last clearance
   Posts arrived_, clearing_, waiting_, sent_;
   std::optional<Clearance> clearance_;
   Pace pace_;
   ReadAhead ahead_;
   std::uint32_t places_ = 0;
   std::size_t wanted_bytes_ = 0;  ///< of a record that found no memory
-  SteadyTime rest_ends_{0}, gathers_until_{0};
+  SteadyTime rest_ends_{0}, cleared_until_{0};
   bool drains_ = false;
   WebhookFigures figures_;
   ProblemSlot problem_, refused_address_;

@@ -88,5 +88,19 @@ TEST(WebhookPace, FiveFailuresSlowDownUntilASuccess) {
   EXPECT_EQ(pace.places(now), 8U);
 }
 
+TEST(WebhookPace, OnlyAQuickReceiverGetsJobsAhead) {
+  const auto ahead_at = [](Nanos between_posts, std::size_t record_bytes) {
+    ReadAhead ahead;
+    ahead.note_record(true, record_bytes);
+    for (int nth = 1; nth <= 200; ++nth) ahead.note_delivery(nth * between_posts);
+    EXPECT_EQ(ahead.jobs(std::max(ahead.busy_until(), 200 * between_posts)), 0U);
+    return ahead.jobs(200 * between_posts);
+  };
+  EXPECT_EQ(ahead_at(10ms, 100), 0U);
+  EXPECT_EQ(ahead_at(2ms, 100), 17U);
+  EXPECT_EQ(ahead_at(100us, 100), 64U);
+  EXPECT_EQ(ahead_at(100us, 300'000), 3U);
+}
+
 }  // namespace
 }  // namespace sluice::gateway

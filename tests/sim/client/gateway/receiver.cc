@@ -36,6 +36,9 @@ void Receiver::read(web::Exchange& exchange, std::string body) {
     verify(exchange.request().fields, body);
     posts.push_back({exchange.request().target, std::move(body), status, site_.scheduler.now()});
     site_.count(status == 200 ? "taken posts" : status == kHangs ? "hanging posts" : "failed posts");
+    if (delay > Nanos(0))
+      return late_answers_.emplace_back(host_->clock(), [&exchange, code = status] { exchange.reply(code, {}, {}); })
+          .set(delay);
     if (status != kHangs) exchange.reply(status, status == 429 ? web::Fields{{"Retry-After", "1"}} : web::Fields(), {});
   });
 }

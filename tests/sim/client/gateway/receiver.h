@@ -4,6 +4,8 @@
 // taken, or its job is dead or lost. No other record comes. Thread safety: one thread. Owner: a world or a test.
 #pragma once
 
+#include <list>
+
 #include "tests/sim/client/gateway/ledger.h"
 
 namespace sluice::gateway::sim {
@@ -29,6 +31,7 @@ class Receiver final : web::Handler {
   void check(const Ledger& ledger, const Offsets& deleted) const;
 
   int status = 200;  ///< of the next answers
+  Nanos delay{0};    ///< of the next answers. Their connections must last so long
   std::vector<Post> posts;
 
  private:
@@ -45,6 +48,7 @@ class Receiver final : web::Handler {
   const std::string secret_;
   std::map<std::string, std::string> names_by_id_, ids_by_name_;
   std::optional<web::Server> server_;
+  std::list<Deadline> late_answers_;
 };
 
 }  // namespace sluice::gateway::sim

@@ -100,5 +100,70 @@ TEST_F(TimedWebhooks, AnIdleWebhookNoticesThatItsTopicWasMadeAnew) {
   EXPECT_EQ(problems.front().code, "missing_queue");
 }
 
+/// A quick receiver has taken the first part of 1,000 records.
+class BusyWebhook : public TimedTest {
+ protected:
+  void SetUp() override {
+    TimedTest::SetUp();
+    start();
+    receiver = std::make_unique<Receiver>(*site, 9'000, "", std::vector<Setting>{{"attempts", "1"}});
+    publish_thousand();
+    for (const SteadyTime end = now() + 10s; receiver->posts.size() < 300 && now() < end;) site->run_for(100us);
+  }
+  void TearDown() override {
+    receiver.reset();
+    TimedTest::TearDown();
+  }
+  void publish_thousand() {
+    const Producer producer = site->client.producer();
+    for (int nth = 0; nth < 1'000; ++nth) (void)producer.publish(kTopic, {.value = std::to_string(++published)});
+  }
+
+  std::unique_ptr<Receiver> receiver;
+  int published = 0;
+};
+
+TEST_F(BusyWebhook, JobsWaitBehindEightPostsAndUseNoAttempt) {
+  receiver->status = Receiver::kHangs;
+  site->run_for(1s);
+  EXPECT_EQ(site->counts["hanging posts"], 8U);
+  EXPECT_GT(receiver->queue().jobs.running, 16U);
+  EXPECT_LE(receiver->queue().jobs.running, 72U);
+  receiver->status = 200;
+  site->run_for(30s);
+  EXPECT_EQ(site->counts["taken posts"], 992U);
+  EXPECT_EQ(receiver->queue().jobs.dead, 8U);
+}
+
+TEST_F(BusyWebhook, AReceiverThatBecomesSlowLeavesTheRestToOtherGateways) {
+  receiver->delay = 2s;
+  site->run_for(3s);
+  EXPECT_EQ(receiver->queue().jobs.running, 8U);
+  receiver->delay = 0s;
+  site->run_for(30s);
+  EXPECT_EQ(receiver->posts.size(), 1'000U);
+  EXPECT_EQ(receiver->queue().jobs.dead, 0U);
+}
+
+TEST_F(BusyWebhook, ALullEndsTheReadAhead) {
+  site->run_for(10s);
+  receiver->status = Receiver::kHangs;
+  publish_thousand();
+  site->run_for(500ms);
+  EXPECT_EQ(receiver->queue().jobs.running, 8U);
+}
+
+TEST_F(BusyWebhook, AJobThatHasWaitedGoesToNoOldUrl) {
+  receiver->delay = 2s;
+  site->run_for(1s);
+  receiver->delay = 0s;
+  receiver->posts.clear();
+  site->separate({site->gateways[0]->owners().front()}, site->node_owners(), 10s);
+  ASSERT_TRUE(site->await([&] { return receiver->move(); }));
+  site->run_for(30s);
+  EXPECT_EQ(site->counts["taken posts"], 1'000U);
+  EXPECT_EQ(std::ranges::count(receiver->posts, "/old", &Receiver::Post::path), 0);
+}
+
 }  // namespace
 }  // namespace sluice::gateway::sim
