@@ -34,6 +34,14 @@ void add_webhook_problems(const GatewaySet& set, const std::string& name, const 
         fmt::format(
             "`sluice queue peek {0} --dead` shows the reasons, and `sluice queue redrive {0}` posts the records again",
             queue->name));
+  if (queue->jobs.lost == 0) return;
+  // The count never falls, so only the broker knows whether a loss is new.
+  if (const auto told = set.admin().describe_queue(queue->name, set.timeout).get())
+    for (const QueueDescription::Cause& cause : told->causes)
+      if (cause.code == "lost" && cause.is_warning)
+        add("webhook_lost_jobs", false,
+            "has lost " + count_of(queue->jobs.lost, "job") + " to retention, compaction or a trim",
+            fmt::format("Publish those records again. `sluice queue describe {}` names the latest one", queue->name));
 }
 
 }  // namespace

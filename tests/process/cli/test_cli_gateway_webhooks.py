@@ -2,6 +2,7 @@
 import json
 import time
 
+from broker import wait_until
 from gateway_verbs import GatewayVerbs
 from gateways import GatewayTest
 
@@ -85,6 +86,13 @@ class Webhooks(GatewayVerbs, GatewayTest):
         for words in ("status", "status --output json", "webhook list --output json"):
             self.assertNotIn(b"hidden", self.attempt(words).out)
         self.assertIn(b"token=hidden", self.verb("webhook show acme").out)
+
+    def test_the_status_names_jobs_that_a_trim_has_deleted(self):
+        self.verb(ADD)
+        self.produce("unsent")
+        self.local("topic trim orders --before end --yes")
+        wait_until(lambda: self.problems() == ["no_gateway", "webhook_lost_jobs"], "the status has the loss")
+        self.assertIn("has lost 1 job", self.verb("webhook list").err)
 
     def test_wrong_input(self):
         self.topic("fast", "--set", "storage=memory")
