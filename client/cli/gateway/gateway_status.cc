@@ -152,7 +152,7 @@ std::string survey_text(const GatewaySet& set, const SetSurvey& survey) {
                                                         count_of(queue->jobs.waiting, "waiting job"))) +
               headed_paragraph("  why:   ", survey.figures_of_webhook(name).last_error) +
               headed_paragraph("  next:  ",
-                               fmt::format("`sluice queue redrive {} --retries` posts the records now", queue->name));
+                               fmt::format("`sluice queue redrive {} --retries` makes these jobs ready", queue->name));
   return text;
 }
 

@@ -111,11 +111,11 @@ std::optional<Problem> Outcomes::problem_of(const std::string& key, const std::s
   const Names& names = context_.options.names;
   const std::string name = key.substr(key.find('/') + 1);
   if (key.starts_with(kWebhookCase) && posted_.contains(name))
-    return Problem{
-        "webhook_failing", fmt::format("the webhook {} fails again and again: {}", quote(name), reason),
-        fmt::format("Check its receiver. The jobs wait, and `sluice queue redrive {} --retries` posts them now",
-                    names.queue_of(name)),
-        false, names.queue_of(name)};
+    return Problem{"webhook_failing", fmt::format("the webhook {} fails again and again: {}", quote(name), reason),
+                   fmt::format("Check its receiver. The gateways try a ready job at least every 5 minutes, and `sluice "
+                               "queue redrive {} --retries` makes the failed jobs ready",
+                               names.queue_of(name)),
+                   false, names.queue_of(name)};
   const RoutePtr route = key.starts_with(kRouteCase) ? routes_.find(name) : nullptr;
   if (!route || !route->target || (reason == refusals::kUnavailable.reason && route->target->has_instance()))
     return std::nullopt;

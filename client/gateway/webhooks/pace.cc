@@ -11,6 +11,11 @@ namespace {
 constexpr std::uint32_t kPostsAtATime = 8, kFailuresOfAnOutage = 5;
 constexpr Nanos kDeliveryCountsFor = Millis(50);
 
+Nanos longest_pause_after(int status) {
+  if (status == 400 || status == 409 || status == 413 || status == 415 || status == 422) return {};
+  return status == 404 || status == 500 ? std::chrono::seconds(1) : std::chrono::minutes(5);
+}
+
 }  // namespace
 
 Millis backoff_behind(std::string_view setting, std::uint32_t attempt) {
@@ -19,10 +24,10 @@ Millis backoff_behind(std::string_view setting, std::uint32_t attempt) {
   return parse_duration(pause).value_or(Millis(0));
 }
 
-void Pace::note_failure(SteadyTime now) {
+void Pace::note_failure(SteadyTime now, int status) {
   // A post that fails within a pause began before it.
   if (++failures_ < kFailuresOfAnOutage || now < pause_ends_) return;
-  pause_ = std::clamp<Nanos>(2 * pause_, std::chrono::seconds(1), std::chrono::minutes(5));
+  pause_ = std::min(std::max<Nanos>(2 * pause_, std::chrono::seconds(1)), longest_pause_after(status));
   pause_ends_ = now + pause_;
 }
 

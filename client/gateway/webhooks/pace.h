@@ -14,9 +14,11 @@ namespace sluice::gateway {
 Millis backoff_behind(std::string_view setting, std::uint32_t attempt);
 
 /// After five failures in a row, one job at a time tries the receiver. The pauses double from a second to five minutes.
+/// They stay short if the status may concern only the record, because a run of bad records would stall the good ones.
 class Pace {
  public:
-  void note_failure(SteadyTime now);
+  /// `status` is 0 if the receiver has not answered.
+  void note_failure(SteadyTime now, int status);
   void note_success() { *this = {}; }
   /// The most jobs that the gateway may have.
   std::uint32_t places(SteadyTime now) const;

@@ -15,7 +15,8 @@ Attempt attempt_of(const web::FetchOutcome& answer) {
   if (answer)
     return {answer->status == 410 ? Kind::gone : Kind::failed,
             fmt::format("the receiver answered {}{}", answer->status,
-                        answer->status / 100 == 3 ? ", and webhooks follow no redirect" : "")};
+                        answer->status / 100 == 3 ? ", and webhooks follow no redirect" : ""),
+            answer->status};
   std::string error = answer.error().message.substr(0, kMostErrorBytes);  // it may quote a certificate
   std::ranges::replace_if(error, [](unsigned char c) { return c < ' ' || c > '~'; }, '?');
   if (answer.error().cause == web::FetchFailure::Cause::unchecked_name)

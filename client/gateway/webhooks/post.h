@@ -12,6 +12,7 @@ struct Attempt {
   enum class Kind : std::uint8_t { delivered, failed, refused_address, gone };
   Kind kind{};
   std::string error = {};  ///< short, and without the URL's path or query
+  int status = 0;          ///< of a failure that has an answer
 };
 
 class Post {

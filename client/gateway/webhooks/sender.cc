@@ -220,7 +220,7 @@ void Sender::on_tried(const Attempt& attempt) {
     return set_places();
   }
   ++figures_.failed;
-  pace_.note_failure(context_.clock.steady());
+  pace_.note_failure(context_.clock.steady(), attempt.status);
   attempt.kind == Kind::gone ? rest() : set_places();
   if (places_ == 0) give_back();
 }

@@ -76,13 +76,13 @@ TEST(WebhookPace, FiveFailuresSlowDownUntilASuccess) {
   SteadyTime now = 1s;
   for (int failures = 0; failures < 8; ++failures) {
     EXPECT_EQ(pace.places(now), failures < 5 ? 8U : 0U);
-    pace.note_failure(now);
+    pace.note_failure(now, 503);
   }
   for (const auto pause : {1s, 2s, 4s, 8s, 16s, 32s, 64s, 128s, 256s, 300s, 300s}) {
     now += pause;
     EXPECT_EQ(pace.places(now - 1ms), 0U);
     EXPECT_EQ(pace.places(now), 1U);
-    pace.note_failure(now);
+    pace.note_failure(now, 503);
   }
   pace.note_success();
   EXPECT_EQ(pace.places(now), 8U);

@@ -128,7 +128,7 @@ void GatewayWorld::strike_receiver(Receiver& receiver) {
     site_.count("killed receivers");
     return receiver.kill();
   }
-  receiver.status = one_in(6) ? Receiver::kHangs : one_in(4) ? 429 : 500;
+  receiver.status = one_in(6) ? Receiver::kHangs : one_in(4) ? 429 : one_in(4) ? 422 : one_in(2) ? 503 : 500;
 }
 
 /// One gateway hears of the change late, but still gets jobs.

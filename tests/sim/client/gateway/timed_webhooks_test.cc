@@ -22,6 +22,20 @@ TEST_F(TimedWebhooks, AnOutageOfTheReceiverUsesFewAttempts) {
   EXPECT_EQ(site->counts["taken posts"], 50U);
 }
 
+TEST_F(TimedWebhooks, ARunOfRefusedRecordsDoesNotStallTheLaterOnes) {
+  start();
+  const std::vector<Setting> settings{{"attempts", "8"}, {"backoff", "5s,5m"}};
+  Receiver picky(*site, 9'000, {}, settings), crashing(*site, 9'001, {}, settings);
+  picky.status = 422;
+  crashing.status = 500;
+  for (int nth = 0; nth <= 100; ++nth) publish({.value = std::to_string(nth)});
+  site->run_for(4s);
+  EXPECT_EQ(std::ranges::count(picky.posts, "100", &Receiver::Post::body), 1);
+  EXPECT_LT(crashing.posts.size(), 20U);
+  site->run_for(4min);
+  EXPECT_GE(std::ranges::count(crashing.posts, "100", &Receiver::Post::body), 1);
+}
+
 TEST_F(TimedWebhooks, AReceiverHas15Seconds) {
   start();
   Receiver receiver(*site, 9'000, {}, {{"attempts", "1"}});
