@@ -160,7 +160,7 @@ void Tracker::age(const BrokerAnswer& answer) {
       entry.alert.text = (*heir)->alert.text;
       entry.alert.advice = (*heir)->alert.advice;
       // The first cause is repaired, and calls still fail. The rising severity makes that a post.
-      if ((*heir)->alert.code == "gateway_route_failing" && ++entry.held_rounds > kRoundsToEnd)
+      if (lists_code(kSymptoms, (*heir)->alert.code) && ++entry.held_rounds > kRoundsToEnd)
         entry.alert.severity = Severity::error;
       entry.alert.is_fading = false;
       entry.absences = 0;

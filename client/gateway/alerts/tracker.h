@@ -43,7 +43,7 @@ class Tracker {
     bool is_open = false;
     bool stands_alone = false;  ///< a partial outage must not hide a later whole one
     int sightings = 0, absences = 0;
-    int held_rounds = 0;                        ///< since only a failing route keeps it open
+    int held_rounds = 0;                        ///< since only a failing route or webhook keeps it open
     Nanos unknown_for{0};                       ///< after restore(), its absence means nothing for so long
     std::optional<std::string> explained_text;  ///< see kLingering
   };

@@ -133,6 +133,16 @@ TEST_F(Alerts, AllOutagesOfAServiceShareOneThatLastsUntilTheLastIsOver) {
   EXPECT_EQ(rounds(9), "5a -service_without_instances/billing;");
 }
 
+TEST_F(Alerts, AWebhookThatFailsAfterItsPauseIsPostedAgain) {
+  Watcher& one = start();
+  one.own = {{"webhook_paused", "acme is paused", "", false, "acme"}};
+  rounds(2);
+  one.own = {{"webhook_failing", "acme fails: 500", "", false, "acme"}};
+  rounds(6);
+  EXPECT_EQ(last_posted.text, "acme fails: 500");
+  EXPECT_EQ(last_posted.severity, Severity::error);
+}
+
 TEST_F(Alerts, TheCrashLoopOfOneInstanceHidesNoLaterOutage) {
   Watcher& one = start();
   rounds(2, {{"service_crash_loop", "billing"}});
