@@ -165,7 +165,8 @@ class Forwarding final : public web::Task, web::Call::Events, MeshIdentity::Wait
   }
 
   void on_head(const web::Head& answer) override {
-    choice_.done(answer.status < 502 || answer.status > 504);  // any caller can provoke a 500
+    // Any caller can provoke the other errors. They are no successes either, or their speed would attract calls.
+    if (answer.status < 400 || (answer.status >= 502 && answer.status <= 504)) choice_.done(answer.status < 400);
     if (ends_by_revocation()) return;
     if (is_in_mesh() && (answer.status == 403 || answer.status >= 500) && takes_error_of_envoy(answer)) return;
     may_have_acted_ = true;
@@ -219,7 +220,7 @@ class Forwarding final : public web::Task, web::Call::Events, MeshIdentity::Wait
 
   void on_failure(const web::CallFailure& failure) override {
     const auto& [stage, error] = failure;
-    choice_.done(false);
+    if (!visit_.is_answered()) choice_.done(false);
     if (error.code == Errc::unauthorized)
       backend_.report(
           {"refused_address",

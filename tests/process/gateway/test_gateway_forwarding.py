@@ -1,5 +1,6 @@
 """Routes with --service: what a service gets, how bodies stream, and what happens when instances fail."""
 import concurrent.futures
+import hashlib
 import http.client
 import json
 import re
@@ -198,6 +199,19 @@ class Failures(ForwardingTest):
             statuses = (self.front.get("/orders/x").status for _ in range(2000))
             self.assertTrue(all(status in statuses for _ in range(calls)))
         self.assertEqual({self.front.get("/orders/x").status for _ in range(30)}, {200})
+
+    def test_quick_errors_attract_no_calls(self):
+        def work(call):
+            hashlib.pbkdf2_hmac("sha256", b"", b"", 30_000)
+            call.wfile.write(b"HTTP/1.1 204 Done\r\nConnection: close\r\n\r\n")
+        for status in (404, 500):
+            name = f"half{status}"
+            self.service(name).scripts[f"/{name}"] = work
+            self.service(name).says(f"/{name}", b"HTTP/1.1 %d X\r\n\r\n" % status)
+            self.route(name, service=name)
+            wait_until(lambda: self.front.get(f"/{name}").status == 204, "the route is in force")
+            statuses = [self.front.get(f"/{name}").status for _ in range(200)]
+            self.assertGreater(min(statuses.count(204), statuses.count(status)), 55)
 
     def test_sticky_keeps_a_caller_in_one_part_of_a_split(self):
         ports = {self.service("split", Meta={"version": version}).port for version in ("1.0.0", "2.0.0")}
