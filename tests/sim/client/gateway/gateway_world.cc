@@ -151,7 +151,7 @@ void GatewayWorld::check() {
       if (gateway->problems.present.empty()) continue;
       const Problem problem = gateway->problems.present.front();
       // Only a success shows that a route or a webhook works again.
-      if (problem.code.ends_with("_failing") && one_in(20)) {
+      if (problem.code.ends_with("_failing")) {
         writers_->publish();
         std::next(pages_.begin(), static_cast<std::ptrdiff_t>(site_.random.below(pages_.size())))->open(any_gateway());
       }
