@@ -35,6 +35,11 @@ def column(told, name):
     return [partition.get(name) for partition in told["partitions"]]
 
 
+def coordinating_partition(name):
+    """Java's hash of a name that is too short to overflow it."""
+    return sum(ord(letter) * 31 ** nth for nth, letter in enumerate(reversed(name))) % 50
+
+
 class Services(SpreadTest, ConsoleSetUp):
     """The steps share one cluster, because it takes seconds to grow."""
 
@@ -86,9 +91,9 @@ class Services(SpreadTest, ConsoleSetUp):
         return all(victim in self.holders(topic, partition) for victim in self.victims)
 
     def surviving_name(self, topic, kind):
-        """A name whose coordinator outlives the victims. The hash of a letter is its code."""
+        """A name whose coordinator outlives the victims."""
         self.eventually(lambda: kafka(self.node, "FindCoordinator", kind, ["x"]) and len(places(self.node, topic)), 50)
-        return next(name for name in "abcdefghijklmnopqrstuvwxyz" if not self.is_doomed(topic, ord(name) % 50))
+        return next(name for name in "abcdefghijklmnopqrstuvwxyz" if not self.is_doomed(topic, coordinating_partition(name)))
 
     def fill(self):
         for topic, flags in (("t", ()), ("held", ()), ("quick", ("--set", "storage=memory")), ("prices", ("--set", "cleanup.policy=compact")), ("clicks", ())):
@@ -281,6 +286,7 @@ class Services(SpreadTest, ConsoleSetUp):
         self.eventually(self.marks, {True})
         self.eventually(self.queue_metrics, [[sum(ENDS)], []])
         self.ok("gateway", "webhook", "add", "hook", "--topic", "prices", "--url", "https://127.0.0.1/")
+        groups = sorted(name for name in (self.group, "again") if not self.is_doomed("__consumer_offsets", coordinating_partition(name)))
         served = set(known("clicks", PARTITIONS)) - {None}
         for victim in self.victims:
             victim.kill()
@@ -305,7 +311,8 @@ class Services(SpreadTest, ConsoleSetUp):
         self.eventually(lambda: f"records      at least {sum(filter(None, ends))}" in self.ok("topic", "describe", "t").lines(), True)
         self.check_partial_lists(ends, doomed)
         self.eventually(lambda: self.api("status")["topics_with_unknown_rate"] > 0, True)
-        self.eventually(lambda: [(len(ran.lines()), ran.status, "may lack some groups" in ran.err) for ran in [self.run_cli("group", "list")]], [(2, 1, True)])
+        self.eventually(lambda: [(sorted(line.split()[0] for line in ran.lines()[1:]), ran.status, "may lack some groups" in ran.err)
+                                 for ran in [self.run_cli("group", "list")]], [(groups, 1, True)])
         for words in ("group", "list", "--output", "json"), ("kv", "list", "prices"), ("queue", "peek", "mailer", "--count", "500"):
             self.eventually(lambda words=words: bool(self.refused(*words, "--timeout", "1", says=["`sluice cluster status`"])), True)
         self.assertNotEqual(self.run_cli("backup", str(self.scratch / "partial"), "t", "--timeout", "1").status, 0)
