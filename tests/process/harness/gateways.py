@@ -20,6 +20,8 @@ from http_service import HttpService
 
 # `./dev release asan-gateway` names a gateway with sanitizers. Their bookkeeping takes more memory than any limit allows.
 SANITIZED = os.environ.get("SLUICE_TEST_SANITIZED_GATEWAY")
+# That build is not optimised, and can take a minute to decode 64 MiB of JSON.
+ANSWER_LIMIT_S = 5 * LIMIT_S if SANITIZED else LIMIT_S
 
 
 def gateway_binary():
@@ -118,7 +120,7 @@ class Gateway:
         self.process.send_signal(signal.SIGCONT)
 
     def send(self, method, target, body=None, *, port=None, tls=None, source="127.0.0.1", headers=None, **more):
-        where = {"host": "127.0.0.1", "port": port or self.port, "timeout": LIMIT_S, "source_address": (source, 0)}
+        where = {"host": "127.0.0.1", "port": port or self.port, "timeout": ANSWER_LIMIT_S, "source_address": (source, 0)}
         connection = http.client.HTTPSConnection(**where, context=tls) if tls else http.client.HTTPConnection(**where)
         self.test.addCleanup(connection.close)
         connection.request(method, target, body, {name.replace("_", "-"): value for name, value in more.items()} | (headers or {}))
