@@ -1,7 +1,7 @@
 // A record batch while it is built, sent and waited for. Records are encoded straight into its buffer behind room for
 // the header, which seal() fills in; so a message is copied once between the caller and the socket. Invariants: nothing
 // is added behind seal(); a batch that is sent again is the same bytes, but where reseal() gave it another producer's
-// epoch. Owner: Producer::Impl; until it is sealed under its lock, then the loop's thread alone.
+// epoch. Owner: ProducerBuffer while it waits, and then the loop's thread alone.
 #pragma once
 
 #include <sluice/producer.h>
@@ -21,6 +21,7 @@ class OutgoingBatch {
   std::size_t bytes() const { return used_; }
   std::int32_t count() const { return count_; }
   bool empty() const { return count_ == 0; }
+  bool has_waited(Nanos time, SteadyTime now) const { return first_at != SteadyTime(0) && now - first_at >= time; }
 
   struct Identity {
     ProducerId id{-1};
@@ -69,5 +70,7 @@ class OutgoingBatch {
   Identity identity_;
   bool sealed_ = false;
 };
+
+using OutgoingBatchPtr = std::shared_ptr<OutgoingBatch>;
 
 }  // namespace sluice
