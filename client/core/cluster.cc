@@ -407,9 +407,12 @@ void Cluster::take_layout(const native::pb::LayoutReply& reply, std::uint64_t lo
     known->id = *id;
     known->memory = told.storage() == native::pb::STORAGE_MEMORY;
     known->most_batch = TopicLayout().most_batch;
-    for (const auto& setting : told.settings())
+    known->compacted = false;
+    for (const auto& setting : told.settings()) {
+      if (setting.name() == "cleanup.policy") known->compacted = setting.value().find("compact") != std::string::npos;
       if (setting.name() == "max.message.bytes")
         known->most_batch = std::strtoull(setting.value().c_str(), nullptr, 10);
+    }
     if (known->partitions.size() < static_cast<std::size_t>(told.partitions_size()))
       known->partitions.resize(static_cast<std::size_t>(told.partitions_size()));
     known->unserved.clear();

@@ -20,7 +20,7 @@ namespace sluice {
 struct TopicLayout {
   std::string name;
   TopicId id;
-  bool memory = false;
+  bool memory = false, compacted = false;
   std::size_t most_batch = 1'048'588;  ///< max.message.bytes; this is its default
   struct Partition {
     NodeId leader;

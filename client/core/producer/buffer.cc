@@ -93,7 +93,7 @@ void ProducerBuffer::put(Topic& topic, const Message& message, std::int64_t time
                          std::uint64_t generation, Call call) {
   Partition& partition = *topic.partitions[static_cast<std::size_t>(choose(topic, message))];
   const bool fits =
-      !partition.waiting.empty() && !partition.waiting.back()->condition &&
+      !partition.waiting.empty() && partition.waiting.back()->is_open() &&
       partition.waiting.back()->bytes() + OutgoingBatch::most_bytes(message) <= std::min(most_batch_, topic.most_batch);
   if (!fits) {
     const bool sticky = partition.index == topic.sticky;

@@ -106,6 +106,9 @@ class ProducerBuffer {
                             std::size_t parcel_bytes) EXCLUDES(mutex_);
   /// Returns the batches that have waited for the delivery timeout, or `all`.
   std::vector<OutgoingBatchPtr> take_late(Partition& partition, SteadyTime now, bool all) EXCLUDES(mutex_);
+  /// These batches are sent next.
+  void put_back(Partition& partition, const std::deque<OutgoingBatchPtr>& batches) EXCLUDES(mutex_);
+  void count_division(const OutgoingBatch& whole, const OutgoingBatch::Parts& parts) EXCLUDES(mutex_);
   void count_sent(std::size_t batches) EXCLUDES(mutex_);
   void count_retries(std::size_t batches) EXCLUDES(mutex_);
   void count_outcome(const OutgoingBatch& batch, bool failed) EXCLUDES(mutex_);

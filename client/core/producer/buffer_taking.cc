@@ -53,7 +53,7 @@ OutgoingBatchPtr ProducerBuffer::take_due(Partition& partition, SteadyTime now, 
   if (partition.waiting.empty()) return nullptr;
   OutgoingBatch& front = *partition.waiting.front();
   if (!window.in_flight.empty() && (front.condition || window.in_flight.back()->condition)) return nullptr;
-  const bool full = partition.waiting.size() > 1 || front.condition || front.bytes() >= options_.batch_bytes;
+  const bool full = partition.waiting.size() > 1 || !front.is_open() || front.bytes() >= options_.batch_bytes;
   if (!full && answers && !window.in_flight.empty()) return nullptr;
   if (!full && flushing_ == 0) {
     if (front.first_at == SteadyTime(0)) front.first_at = now;
@@ -83,6 +83,18 @@ std::vector<OutgoingBatchPtr> ProducerBuffer::take_late(Partition& partition, St
   }
   if (!partition.waiting.empty()) context_.wake_at(partition.waiting.front()->first_at + options_.delivery_timeout);
   return late;
+}
+
+void ProducerBuffer::put_back(Partition& partition, const std::deque<OutgoingBatchPtr>& batches) {
+  const MutexLock lock(mutex_);
+  partition.waiting.insert(partition.waiting.begin(), batches.begin(), batches.end());
+  list(partition);
+}
+
+void ProducerBuffer::count_division(const OutgoingBatch& whole, const OutgoingBatch::Parts& parts) {
+  const MutexLock lock(mutex_);
+  buffered_ = buffered_ - whole.bytes() + parts[0]->bytes() + parts[1]->bytes();
+  begun(whole.generation);
 }
 
 void ProducerBuffer::count_sent(std::size_t batches) {

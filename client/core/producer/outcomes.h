@@ -9,6 +9,11 @@
 
 namespace sluice {
 
+/// The outcome of a refused batch that an earlier attempt may have stored.
+inline Error after_unanswered_attempt(const Error& refusal) {
+  return caused_by(refusal, ErrorCode::outcome_unknown, false, "an earlier attempt got no answer, and ");
+}
+
 class ProducerOutcomes {
  public:
   using Partition = ProducerBuffer::Partition;

@@ -95,23 +95,57 @@ std::byte* OutgoingBatch::room(std::size_t size) {
   return buffer_.get() + used_;
 }
 
-void OutgoingBatch::add(const Message& message, std::int64_t timestamp_ms) {
-  bound |= message.key.has_value() || message.partition >= 0;
+[[gnu::always_inline]] inline std::byte* OutgoingBatch::begin_record(std::int64_t timestamp_ms, bool has_key,
+                                                                     std::size_t payload) {
   if (count_ == 0) base_ms_ = timestamp_ms;
   max_ms_ = std::max(max_ms_, timestamp_ms);
   const std::uint64_t time_delta = zigzag(timestamp_ms - base_ms_);
   const std::uint64_t offset_delta = zigzag(count_);
-  const std::size_t body = 1 + varint_bytes(time_delta) + varint_bytes(offset_delta) + payload_bytes(message);
+  const std::size_t body = 1 + varint_bytes(time_delta) + varint_bytes(offset_delta) + payload;
   std::byte* at = room(kMostNumber + body);
   at = put_varint(at, zigzag(static_cast<std::int64_t>(body)));
   *at++ = std::byte{0};
   at = put_varint(at, time_delta);
   at = put_varint(at, offset_delta);
+  used_ = static_cast<std::size_t>(at - buffer_.get()) + payload;
+  ++count_;
+  keyless_ += has_key ? 0 : 1;
+  has_one_time_ &= time_delta == 0;
+  return at;
+}
+
+void OutgoingBatch::add(const Message& message, std::int64_t timestamp_ms) {
+  bound |= message.key.has_value() || message.partition >= 0;
+  std::byte* at = begin_record(timestamp_ms, message.key.has_value(), payload_bytes(message));
   at = put_optional(at, message.key);
   at = put_optional(at, message.value);
-  at = has_headers(message) ? put_headers(at, message) : put_varint(at, 0);
-  used_ = static_cast<std::size_t>(at - buffer_.get());
-  ++count_;
+  has_headers(message) ? put_headers(at, message) : put_varint(at, 0);
+}
+
+OutgoingBatch::Parts OutgoingBatch::divide(Division how) {
+  Parts parts;
+  for (OutgoingBatchPtr& part : parts) {
+    part = std::make_shared<OutgoingBatch>();
+    part->number = number;
+    part->generation = generation;
+    part->first_at = first_at;
+    part->bound = bound;
+  }
+  ByteReader records(ByteSpan(buffer_.get(), used_).subspan(kBatchHeaderSize));
+  auto call = calls.begin();
+  for (std::int32_t nth = 0; nth < count_; ++nth) {
+    ByteReader record(records.take(static_cast<std::size_t>(records.zigzag32())));
+    record.skip(1);  // attributes
+    const std::int64_t timestamp_ms = base_ms_ + record.zigzag64();
+    record.zigzag32();  // offset
+    const ByteSpan payload = record.take(record.remaining());
+    const bool has_key = ByteReader(payload).zigzag32() >= 0;
+    OutgoingBatch& part = *parts[(how == Division::in_halves ? nth < count_ / 2 : has_key) ? 0 : 1];
+    if (!tags.empty()) part.tags.push_back(tags[static_cast<std::size_t>(nth)]);
+    if (call != calls.end() && call->first == nth) part.calls.emplace_back(part.count_, std::move(call++->second));
+    std::memcpy(part.begin_record(timestamp_ms, has_key, payload.size()), payload.data(), payload.size());
+  }
+  return parts;
 }
 
 void OutgoingBatch::seal(Codec codec, Identity identity) {
@@ -163,14 +197,14 @@ void OutgoingBatch::reuse() {
   calls.clear();
   compressed_.clear();
   used_ = 0;
-  count_ = 0;
+  count_ = keyless_ = 0;
   max_ms_ = -1;
   codec_ = Codec::none;
   identity_ = {};
   attempts = 0;
   first_at = SteadyTime(0);
-  charged = true;
-  sealed_ = bound = ambiguous = outstanding = false;
+  charged = has_one_time_ = true;
+  sealed_ = bound = ambiguous = outstanding = overtaken = false;
 }
 
 }  // namespace sluice

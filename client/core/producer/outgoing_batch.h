@@ -6,6 +6,7 @@
 
 #include <sluice/producer.h>
 
+#include <array>
 #include <memory>
 
 #include "protocol/base/clock.h"
@@ -21,6 +22,8 @@ class OutgoingBatch {
   std::size_t bytes() const { return used_; }
   std::int32_t count() const { return count_; }
   bool empty() const { return count_ == 0; }
+  std::int32_t keyless() const { return keyless_; }
+  bool has_one_time() const { return has_one_time_; }
   bool has_waited(Nanos time, SteadyTime now) const { return first_at != SteadyTime(0) && now - first_at >= time; }
 
   struct Identity {
@@ -32,11 +35,17 @@ class OutgoingBatch {
   /// Fills in the header and compresses. What wire() gives is valid from here on.
   void seal(Codec codec, Identity identity);
   void reseal(Identity identity);
-  bool sealed() const { return sealed_; }
+  /// Whether messages may be added.
+  bool is_open() const { return !sealed_ && !condition; }
   const Identity& identity() const { return identity_; }
   /// `self` keeps it alive.
   static SharedBytes wire(const std::shared_ptr<OutgoingBatch>& self);
   void reuse();
+
+  enum class Division : std::uint8_t { in_halves, keyed_and_keyless };
+  using Parts = std::array<std::shared_ptr<OutgoingBatch>, 2>;
+  /// Copies the messages into two new batches, which also take their tags and calls.
+  Parts divide(Division how);
 
   struct Condition {
     std::int64_t unchanged_since = 0;
@@ -55,20 +64,24 @@ class OutgoingBatch {
   bool ambiguous = false;        ///< it may have been appended
   bool outstanding = false;      ///< an answer is waited for
   bool charged = true;           ///< its bytes count as buffered
+  bool overtaken = false;        ///< a later batch was acknowledged before it
   std::uint32_t attempts = 0;
+  std::optional<Error> refusal;  ///< of its last attempt, if one of its messages may be the cause
 
  private:
   std::byte* room(std::size_t size);
+  /// Adds a record up to its key, and returns the place of the `payload` bytes that follow.
+  std::byte* begin_record(std::int64_t timestamp_ms, bool has_key, std::size_t payload);
   void stamp();
 
   std::unique_ptr<std::byte[]> buffer_;
   std::size_t capacity_ = 0, used_ = 0;
   std::vector<std::byte> compressed_;  ///< the whole batch, where that is smaller
-  std::int32_t count_ = 0;
+  std::int32_t count_ = 0, keyless_ = 0;
   std::int64_t base_ms_ = 0, max_ms_ = -1;
   Codec codec_ = Codec::none;
   Identity identity_;
-  bool sealed_ = false;
+  bool sealed_ = false, has_one_time_ = true;
 };
 
 using OutgoingBatchPtr = std::shared_ptr<OutgoingBatch>;

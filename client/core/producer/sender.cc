@@ -62,20 +62,26 @@ void ProducerSender::look_at(Partition& partition, std::map<std::int32_t, Parcel
     return context_.wake_at(now + kMostPause);
   }
   if (!sequencer_.prepare(window, layout->id)) return;
-  if (window.outstanding == window.in_flight.size()) return take_waiting(partition, parcel);
+  if (window.outstanding == window.in_flight.size()) return take_waiting(partition, layout->compacted, parcel);
   if (window.outstanding != 0) return;  // the retries wait for the other answers
   for (const OutgoingBatchPtr& batch : window.in_flight) parcel.add(partition, batch);
   buffer_.count_retries(window.in_flight.size());
 }
 
-void ProducerSender::take_waiting(Partition& partition, Parcel& parcel) {
+void ProducerSender::take_waiting(Partition& partition, bool is_compacted, Parcel& parcel) {
   SendWindow& window = partition.window;
   const bool answers = options_.acks != Acks::none;
   const std::size_t most = context_.idempotent || !answers ? kMostInFlight : 1;
   const SteadyTime now = context_.now();
+  // A node takes any sequence from a producer that it does not know. The next batch would overtake a refused one, whose
+  // good messages are sent again. A transaction fails as a whole instead.
+  const bool is_cautious = answers && !window.is_proven && !context_.transaction;
   while (window.in_flight.size() < most) {
+    if (is_cautious && !window.in_flight.empty() && window.in_flight.back()->count() > 1) return;
     OutgoingBatchPtr batch = buffer_.take_due(partition, now, *parcel.connection, parcel.bytes);
     if (!batch) return;
+    if (!answers && is_compacted && batch->keyless() != 0) batch = sifter_.fail_keyless(partition, batch);
+    if (!batch) continue;
     window.paced_until = now + options_.pace;
     batch->seal(to_codec(options_.compression), sequencer_.number(window, *batch));
     window.in_flight.push_back(batch);

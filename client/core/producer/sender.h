@@ -13,8 +13,8 @@
 // Thread safety: the loop's thread. Owner: Producer::Impl.
 #pragma once
 
-#include "client/core/producer/outcomes.h"
 #include "client/core/producer/sequencer.h"
+#include "client/core/producer/sifter.h"
 
 namespace sluice {
 
@@ -52,7 +52,7 @@ class ProducerSender {
 
   // sender.cc
   void look_at(Partition& partition, std::map<std::int32_t, Parcel>& parcels);
-  void take_waiting(Partition& partition, Parcel& parcel);
+  void take_waiting(Partition& partition, bool is_compacted, Parcel& parcel);
   void send(Parcel& parcel);
   void send_frame(Connection& connection, std::vector<Sent> batches);
   void refuse_too_large(std::vector<Sent>& batches);
@@ -70,6 +70,7 @@ class ProducerSender {
   ProducerBuffer& buffer_;
   ProducerSequencer& sequencer_;
   ProducerOutcomes& outcomes_;
+  BatchSifter sifter_{buffer_, outcomes_};
 };
 
 }  // namespace sluice

@@ -28,13 +28,13 @@ void ProducerSender::answered(const std::vector<Sent>& batches, const Result<nat
     if (!window.stop_awaiting(*batch)) continue;  // it was given up meanwhile
     const auto* part = whole ? nullptr : &told.parts(static_cast<int>(i));
     if (part && !part->has_error()) {
-      window.pause = Nanos(0);
-      window.trouble.clear();
-      window.disk_is_full = false;
+      window.note_stored(batch);
       outcomes_.resolve(partition, batch, part, nullptr);
-      continue;
+    } else {
+      refused(partition, batch, whole ? *whole : to_public(part->error()));
     }
-    refused(partition, batch, whole ? *whole : to_public(part->error()));
+    if (window.outstanding == 0 && !window.in_flight.empty() && window.in_flight.front()->refusal)
+      sifter_.sift(partition);
   }
   context_.pump();
 }
@@ -69,9 +69,12 @@ void ProducerSender::refused(Partition& partition, const OutgoingBatchPtr& batch
   if (error.code == ErrorCode::unauthorized) {
     // A new identity for each denied batch would use up the node's producers. The first batch that is allowed again
     // gets out_of_order_sequence, and asks for one.
-    const Error in_doubt =
-        caused_by(error, ErrorCode::outcome_unknown, false, "an earlier attempt got no answer, and ");
+    const Error in_doubt = after_unanswered_attempt(error);
     return outcomes_.resolve(partition, batch, nullptr, batch->ambiguous ? &in_doubt : &error);
+  }
+  if (BatchSifter::can_blame_a_message(error.code) && !context_.transaction) {
+    batch->refusal = error;
+    return;
   }
   // The error is final. The batch did not use its sequences, so the batches behind it need new ones.
   window.must_renew = true;
@@ -83,8 +86,7 @@ void ProducerSender::conditional_refused(Partition& partition, const OutgoingBat
   // The node looks for a duplicate first. Without idempotence, a batch may conflict with its own earlier attempt.
   if (batch->ambiguous && !(context_.idempotent && error.code == ErrorCode::conflict)) {
     window.must_renew = true;
-    const Error in_doubt =
-        caused_by(error, ErrorCode::outcome_unknown, false, "an earlier attempt got no answer, and ");
+    const Error in_doubt = after_unanswered_attempt(error);
     return outcomes_.resolve(partition, batch, nullptr, &in_doubt);
   }
   window.must_renew |= error.code != ErrorCode::conflict && batch->attempts > 1;  // a full disk may store it later

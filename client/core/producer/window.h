@@ -12,6 +12,7 @@ namespace sluice {
 struct SendWindow {
   void await_answer(OutgoingBatch& batch) {
     batch.outstanding = true;
+    batch.refusal.reset();
     ++outstanding;
   }
   /// Returns false if the batch has not waited for an answer.
@@ -19,6 +20,13 @@ struct SendWindow {
     if (!std::exchange(batch.outstanding, false)) return false;
     --outstanding;
     return true;
+  }
+  void note_stored(const OutgoingBatchPtr& batch) {
+    for (auto earlier = in_flight.begin(); *earlier != batch; ++earlier) (*earlier)->overtaken = true;
+    is_proven = true;
+    pause = Nanos(0);
+    trouble.clear();
+    disk_is_full = false;
   }
   bool counts_under(const OutgoingBatch::Identity& identity) const {
     return producer == identity.id && epoch == identity.epoch;
@@ -33,6 +41,7 @@ struct SendWindow {
   std::int32_t next_sequence = 0;
   std::optional<TopicId> counted_in;  ///< the topic in which next_sequence counts
   bool must_renew = false;            ///< it goes on with the next epoch only
+  bool is_proven = false;  ///< the node has stored a batch since the epoch began, and since the last bad message
 
   SteadyTime retry_at{0};
   Nanos pause{0};

@@ -24,7 +24,7 @@ enum class WhenFull : std::uint8_t {
   drop_oldest,  ///< the oldest unsent messages are dropped, reported as `dropped`, and counted
 };
 
-/// The outcome of the messages in one batch.
+/// The outcome of the messages in one batch. Messages that the node refuses get a report of their own.
 struct DeliveryReport {
   std::string_view topic = {};
   std::int32_t partition = 0;

@@ -1,0 +1,123 @@
+// A node refuses some messages of a producer, in virtual time.
+#include "tests/sim/client/spread_cluster.h"
+
+namespace sluice::client::sim {
+namespace {
+
+using namespace std::chrono_literals;
+
+class BadMessages : public SpreadCluster {
+ protected:
+  static constexpr std::int64_t kFarAhead = 9'000'000'000'000;
+
+  void SetUp() override {
+    add_nodes(1);
+    ASSERT_TRUE(outcome_of(admin().create_topic(
+        {.name = "t",
+         .partitions = 1,
+         .settings = {{"cleanup.policy", "compact"}, {"message.timestamp.after.max.ms", "3600000"}}})));
+  }
+  Client client() { return processes_.front().client; }
+  /// The offset of each stored message, by its number.
+  std::map<int, std::int64_t> stored(std::int64_t from = 0) {
+    const Subscriber reader = *outcome_of(client().subscribe({.topics = {"t"}, .from = Position::offset(from)}));
+    std::map<int, std::int64_t> offsets;
+    for (auto batch = outcome_of(reader.next(1s)); !batch->empty(); batch = outcome_of(reader.next(1s)))
+      for (const Record& record : *batch) {
+        const int number = std::stoi(std::string(*record.value));
+        EXPECT_TRUE(offsets.empty() || offsets.rbegin()->first < number) << number << " is out of order";
+        EXPECT_EQ(record.header("copy"), record.value);
+        offsets[number] = record.offset;
+      }
+    return offsets;
+  }
+  /// A keyless message has the error invalid_record, and one from the future invalid_timestamp.
+  void send(const Producer& producer, int number, std::optional<ErrorCode> fault = {}) {
+    const std::string text = std::to_string(number);
+    Message message{.key = text, .value = text, .headers = {{"copy", text}}};
+    if (fault == ErrorCode::invalid_record) message.key.reset();
+    if (fault == ErrorCode::invalid_timestamp) message.timestamp_ms = kFarAhead + number;
+    if (fault) faults_[number] = *fault;
+    producer.publish("t", message, [this, number](const Result<Published>& outcome) {
+      outcome ? void(offsets_[number] = outcome->offset) : void(errors_[number] = outcome.error().code);
+    });
+  }
+
+  std::map<int, ErrorCode> faults_, errors_;
+  std::map<int, std::int64_t> offsets_;
+};
+
+TEST_F(BadMessages, FailAloneAndTheOthersKeepTheirOrder) {
+  std::int64_t end = 0;
+  for (int round = 0; round < 24; ++round) {
+    SCOPED_TRACE(round);
+    const Producer producer = client().producer({.compression = round % 2 == 0 ? Compression::none : Compression::zstd,
+                                                 .idempotent = round % 3 != 2,
+                                                 .batch_bytes = round % 4 == 3 ? 100'000U : 400U});
+    for (int number = 0; number < 150; ++number) {
+      const bool is_bad = number == round || random_.below(round < 20 ? 30 : 2) == 0;
+      const ErrorCode code = random_.below(2) == 0 ? ErrorCode::invalid_record : ErrorCode::invalid_timestamp;
+      send(producer, number, is_bad ? std::optional(code) : std::nullopt);
+    }
+    ASSERT_TRUE(outcome_of(producer.flush()));
+    EXPECT_EQ(producer.statistics().buffered_bytes, 0U);
+    EXPECT_EQ(offsets_.size() + errors_.size(), 150U);
+    EXPECT_EQ(std::exchange(errors_, {}), std::exchange(faults_, {}));
+    ASSERT_EQ(stored(end), offsets_);
+    end += std::ssize(std::exchange(offsets_, {}));
+  }
+}
+
+TEST_F(BadMessages, KeepTheirTagsAndManyCostFewRoundTrips) {
+  const auto failed = std::make_shared<std::vector<std::uint64_t>>();
+  const Producer producer = client().producer({.on_delivery = [failed](const DeliveryReport& report) {
+    if (report.error) failed->insert(failed->end(), report.tags.begin(), report.tags.end());
+  }});
+  std::vector<std::uint64_t> odd;
+  for (std::uint64_t tag = 0; tag < 1'000; tag += 2) {
+    ASSERT_TRUE(producer.send("t", {.key = "k", .value = "v"}, tag));
+    ASSERT_TRUE(producer.send("t", {.value = "v"}, odd.emplace_back(tag + 1)));
+  }
+  ASSERT_TRUE(outcome_of(producer.flush()));
+  EXPECT_EQ(*failed, odd);
+  EXPECT_EQ(producer.statistics().batches, 2U);
+}
+
+TEST_F(BadMessages, ABatchAboveALoweredLimitIsDivided) {
+  const Producer producer = client().producer({.linger = 10s});
+  for (int number = 0; number < 200; ++number) send(producer, number);
+  run_for(100ms);
+  ASSERT_TRUE(outcome_of(admin().alter_topic("t", {{"max.message.bytes", "1000"}})));
+  ASSERT_TRUE(outcome_of(producer.flush()));
+  EXPECT_EQ(stored().size(), 200U);
+}
+
+TEST_F(BadMessages, AKeylessOneFailsAloneWithoutAcknowledgements) {
+  const Producer producer = client().producer({.acks = Acks::none});
+  send(producer, 0);
+  send(producer, 1, ErrorCode::invalid_record);
+  send(producer, 2);
+  ASSERT_TRUE(outcome_of(producer.flush()));
+  EXPECT_EQ(errors_, faults_);
+  EXPECT_EQ(stored().size(), 2U);
+}
+
+TEST_F(BadMessages, NoneIsStoredTwiceOrDeniedFalselyThroughCrashes) {
+  const Producer producer = client().producer({.batch_bytes = 400});
+  for (int number = 0; number < 2'000; ++number) {
+    send(producer, number, random_.below(40) == 0 ? std::optional(ErrorCode::invalid_timestamp) : std::nullopt);
+    if (number % 200 != 199) continue;
+    const std::size_t before = offsets_.size();
+    ASSERT_TRUE(runs_until([&] { return offsets_.size() > before; }));
+    machines_.front().die(false);
+    machines_.front().boot();
+  }
+  ASSERT_TRUE(outcome_of(producer.flush()));
+  EXPECT_GT(producer.statistics().retries, 0U);
+  EXPECT_EQ(stored(), offsets_);
+  for (const auto& [number, code] : errors_)
+    EXPECT_TRUE(faults_.contains(number) || code == ErrorCode::outcome_unknown) << number;
+}
+
+}  // namespace
+}  // namespace sluice::client::sim
