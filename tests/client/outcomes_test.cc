@@ -38,7 +38,7 @@ TEST_F(OutcomesTest, ACloseCountsRefusedMessagesOfWhichNobodyWasTold) {
   ASSERT_TRUE(producer.send("events", {.value = std::string(2 << 20, 'x')}));
   ASSERT_TRUE(producer.send("no/name", {.value = "x"}));
   EXPECT_FALSE(producer.publish("no/name", {.value = "x"}).get()) << "this one is told";
-  ASSERT_TRUE(producer.flush().get());
+  ASSERT_FALSE(producer.flush().get());
   EXPECT_NE(warnings().find("not published"), std::string::npos) << warnings();
   const auto left = producer.close().get();
   ASSERT_TRUE(left);
@@ -82,7 +82,7 @@ TEST_F(OutcomesTest, AMessageThatIsTooLargeCountsAsFailedAlsoWithoutAcks) {
   const std::string large(2 << 20, 'x');
   ASSERT_TRUE(producer.send("events", {.value = "small"}));
   ASSERT_TRUE(producer.send("events", {.value = large}));
-  ASSERT_TRUE(producer.flush().get());
+  ASSERT_EQ(producer.flush().get().error_or({}).code, ErrorCode::too_large);
   EXPECT_EQ(producer.statistics().delivered, 1U);
   EXPECT_EQ(producer.statistics().failed, 1U);
   EXPECT_NE(warnings().find("max.message.bytes"), std::string::npos) << warnings();
@@ -106,7 +106,7 @@ class DefaultLogTest : public ::testing::Test {
       const Client client = *Client::connect(std::move(options)).get();
       const Producer producer = client.producer();
       EXPECT_TRUE(producer.send("no/name", {.value = "x"}));
-      EXPECT_TRUE(producer.flush().get());
+      EXPECT_FALSE(producer.flush().get());
     }
     return ::testing::internal::GetCapturedStderr();
   }

@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 namespace sluice {
 namespace {
 
@@ -79,7 +77,7 @@ void ProducerOutcomes::report(const Partition& partition, OutgoingBatch& batch, 
   buffer_.count_outcome(batch, error != nullptr);  // first, so that a callback sees itself counted
   // The one call of a conditional batch hears of all its messages.
   if (error && !context_.options.on_delivery && !batch.condition)
-    complain(*partition.topic, report.count - batch.calls.size(), *error);
+    complain(*partition.topic, report.count - batch.calls.size(), batch.generation, *error);
   tell_outcome(context_, report, batch.calls);
 }
 
@@ -90,10 +88,10 @@ void ProducerOutcomes::fail(const Partition& partition, OutgoingBatch& batch, co
 void ProducerOutcomes::fail(const Topic& topic, std::span<const ProducerBuffer::UnplacedPtr> messages,
                             const Error& error) {
   buffer_.count_failures(messages);
-  if (!context_.options.on_delivery) {
-    const auto untold = std::ranges::count_if(messages, [](const auto& one) { return !one->call; });
-    complain(topic, static_cast<std::size_t>(untold), error);
-  }
+  std::map<std::uint64_t, std::size_t> untold;  // by generation
+  for (const auto& one : messages)
+    if (!one->call && !context_.options.on_delivery) ++untold[one->generation];
+  for (const auto& [generation, count] : untold) complain(topic, count, generation, error);
   for (const auto& one : messages) {
     PublishCalls calls;
     if (one->call) calls.emplace_back(0, one->call);
@@ -103,10 +101,14 @@ void ProducerOutcomes::fail(const Topic& topic, std::span<const ProducerBuffer::
   }
 }
 
-/// Messages failed, and the program asked to hear of none of them. The log says so, and close() counts them.
-void ProducerOutcomes::complain(const Topic& topic, std::size_t messages, const Error& error) {
+/// Messages failed, and the program asked to hear of none of them. flush() and the log say so, and close() counts them.
+void ProducerOutcomes::complain(const Topic& topic, std::size_t messages, std::uint64_t generation,
+                                const Error& error) {
   if (context_.transaction) return context_.transaction->failed(error);
   if (messages == 0 || error.code == ErrorCode::dropped) return;  // which is what WhenFull::drop_oldest asks for
+  if (!failures_.contains(generation))
+    failures_.emplace(generation,
+                      error.with_message(fmt::format("a message for '{}' has failed: {}", topic.name, error.message)));
   untold_ += messages;
   unlogged_ += messages;
   if (complaints_.take(context_.now()))
@@ -114,6 +116,11 @@ void ProducerOutcomes::complain(const Topic& topic, std::size_t messages, const 
         LogLevel::warn,
         fmt::format("messages were not published ({} since the last such line). The last was for '{}': {}",
                     std::exchange(unlogged_, 0), topic.name, error.text()));
+}
+
+Result<void> ProducerOutcomes::first_failure(std::uint64_t generation) const {
+  if (failures_.empty() || failures_.begin()->first > generation) return {};
+  return failures_.begin()->second;
 }
 
 void ProducerOutcomes::warn_of_delay(const Topic& topic, const Error& error) {

@@ -1,4 +1,4 @@
-// Tells the program what became of its messages: through callbacks, or else in the log.
+// Tells the program what became of its messages: through callbacks, or else through flush() and the log.
 // Thread safety: the loop's thread. Owner: Producer::Impl.
 #pragma once
 
@@ -36,18 +36,24 @@ class ProducerOutcomes {
   void log_rest();
   /// The messages that failed without a callback. Any thread may ask.
   std::uint64_t untold() const { return untold_; }
+  /// The first failure of such a message up to this generation, unless it is forgotten.
+  Result<void> first_failure(std::uint64_t generation) const;
+  void forget_failures(std::uint64_t generation) {
+    failures_.erase(failures_.begin(), failures_.upper_bound(generation));
+  }
 
  private:
   void report(const Partition& partition, OutgoingBatch& batch, const native::pb::PublishedPart* part,
               const Error* error);
-  void complain(const Topic& topic, std::size_t messages, const Error& error);
+  void complain(const Topic& topic, std::size_t messages, std::uint64_t generation, const Error& error);
 
   ProducerContext& context_;
   ProducerBuffer& buffer_;
   std::vector<OutgoingBatchPtr> finished_;  ///< they become spare when nobody holds their bytes
   LineBudget complaints_{1, std::chrono::seconds(1)};
   std::atomic<std::uint64_t> untold_{0};
-  std::uint64_t unlogged_ = 0;  ///< of the untold messages
+  std::map<std::uint64_t, Error> failures_;  ///< the first of each generation
+  std::uint64_t unlogged_ = 0;               ///< of the untold messages
 };
 
 }  // namespace sluice

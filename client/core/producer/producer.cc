@@ -107,18 +107,24 @@ void Producer::Impl::settle_waiters() {
   if (waiters_.empty()) return;
   const SteadyTime time = now();
   const ProducerStatistics counts = buffer_.statistics();
-  std::vector<std::pair<Waiter, Result<void>>> over;
+  std::vector<Waiter> over;
+  std::optional<std::uint64_t> heard;  // the failures up to this generation
   std::erase_if(waiters_, [&](Waiter& waiter) {
+    // Each flush that waits gets its own copy, because its caller may be the one who has sent the message.
+    if (!waiter.for_room && waiter.outcome) waiter.outcome = outcomes_.first_failure(waiter.generation);
     const bool done = waiter.for_room ? counts.buffered_bytes < options.buffer_bytes / 2 || abandoned
                                       : buffer_.is_settled(waiter.generation);
     if (!done && time < waiter.deadline) return false;
-    Result<void> outcome;
     if (!done)
-      outcome = make_error(ErrorCode::timed_out, fmt::format("{} messages have no outcome yet", counts.waiting), true);
-    over.emplace_back(std::move(waiter), std::move(outcome));
+      waiter.outcome =
+          make_error(ErrorCode::timed_out, fmt::format("{} messages have no outcome yet", counts.waiting), true);
+    else if (!waiter.outcome)
+      heard = std::max(heard.value_or(0), waiter.generation);
+    over.push_back(std::move(waiter));
     return true;
   });
-  for (auto& [waiter, outcome] : over) waiter.done(std::move(outcome));
+  if (heard) outcomes_.forget_failures(*heard);
+  for (Waiter& waiter : over) waiter.done(std::move(waiter.outcome));
   // All waiters share one timer, which is set for the earliest deadline. The next one needs it from here on.
   const auto next = std::ranges::min_element(waiters_, {}, &Waiter::deadline);
   if (next != waiters_.end()) wake_at(next->deadline);

@@ -49,6 +49,7 @@ struct Producer::Impl final : ClusterObserver, ProducerContext {
     bool for_room = false;
     UniqueFunction<void(Result<void>)> done;
     SteadyTime deadline{0};
+    Result<void> outcome = {};
   };
   /// Another thread of the parent may have held the buffer's lock, so the child of a fork() must not take it.
   bool inherited() const { return core->runtime->inherited(); }

@@ -96,7 +96,7 @@ class Producer {
   Producer() = default;
 
   /// Hands over a message. on_delivery gets its outcome with `tag`, and it is counted.
-  /// Without on_delivery, failures are logged (ClientOptions::log), and close()
+  /// Without on_delivery, flush() returns the first failure, the log has them (ClientOptions::log), and close()
   /// returns their number. Errors: buffer_full, closed, too_large, invalid_argument.
   Result<void> send(std::string_view topic, const Message& message, std::uint64_t tag = 0) const;
   /// The same, but returns the outcome of this message.
@@ -112,7 +112,9 @@ class Producer {
   Result<void> try_send(std::string_view topic, const Message& message, std::uint64_t tag = 0) const;
   /// Completes when there is room in the buffer again.
   Pending<void> room(std::chrono::milliseconds timeout = {}) const;
-  /// Completes when all messages that were handed over before have an outcome. Errors: timed_out.
+  /// Completes when all messages that were handed over before have an outcome. Without on_delivery, it returns the
+  /// first failure of send() since the last flush, except for the drops of WhenFull::drop_oldest.
+  /// Errors: that failure; timed_out (messages still wait).
   Pending<void> flush(std::chrono::milliseconds timeout = {}) const;
   /// Closes the producer: accepts no more messages and waits for
   /// outcomes. It then gives up the rest, and returns their number.

@@ -119,5 +119,20 @@ TEST_F(BadMessages, NoneIsStoredTwiceOrDeniedFalselyThroughCrashes) {
     EXPECT_TRUE(faults_.contains(number) || code == ErrorCode::outcome_unknown) << number;
 }
 
+TEST_F(BadMessages, FlushReturnsAFailureThatNobodyHasHeardOf) {
+  ASSERT_TRUE(producer_.send("t", {.value = "no key"}));
+  run_for(1s);
+  EXPECT_EQ(outcome_of(producer_.flush()).error_or({}).code, ErrorCode::invalid_record);
+  EXPECT_TRUE(outcome_of(producer_.flush())) << "it is reported once";
+
+  EXPECT_FALSE(outcome_of(producer_.publish("t", {.value = "no key"})));
+  EXPECT_TRUE(outcome_of(producer_.flush())) << "publish() has reported it";
+
+  ASSERT_TRUE(producer_.send("t", {.key = "k", .partition = 7}));
+  const Pending<void> first = producer_.flush(), second = producer_.flush();
+  for (const auto& flush : {first, second}) EXPECT_EQ(outcome_of(flush).error_or({}).code, ErrorCode::unknown_topic);
+  EXPECT_EQ(outcome_of(producer_.close())->undelivered, 2U);
+}
+
 }  // namespace
 }  // namespace sluice::client::sim
