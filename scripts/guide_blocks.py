@@ -9,8 +9,9 @@ import pathlib
 import re
 import sys
 
-MAIN = '''int main(int argc, char** argv) {
-const std::string broker = argc > 1 ? argv[1] : "127.0.0.1:4150";
+MAIN = '''#include <cstdlib>
+int main(int argc, char** argv) {
+if (argc > 1) setenv("SLUICE_BROKER", argv[1], 1);
 '''
 
 

@@ -1,6 +1,7 @@
 // Client: connecting, closing, and what makes the rest. See sluice/client.h.
 #include <fmt/core.h>
 
+#include "client/core/default_broker.h"
 #include "client/core/key_value/view.h"
 #include "client/core/no_handle.h"
 #include "client/core/objects/bucket_handles.h"
@@ -89,7 +90,7 @@ void keep_forever(std::shared_ptr<void> what) {
   all->push_back(std::move(what));
 }
 
-Pending<Client> Client::connect_with(ClientOptions options, sluice_detail::StandardLibrary) {
+Pending<Client> sluice_detail::connect(ClientOptions options, BrokersAre brokers_are, StandardLibrary) {
   const Result<BrokerEntries> brokers = read_broker_entries(options.brokers);
   if (!brokers) return Pending<Client>::done(brokers.error());
   std::shared_ptr<Runtime> runtime;
@@ -101,6 +102,10 @@ Pending<Client> Client::connect_with(ClientOptions options, sluice_detail::Stand
         fmt::format("this process has no descriptor, thread or memory left for a client: {}", error.what()), true));
   }
   const auto core = core_for(std::move(options), *brokers, std::move(runtime));
+  if (brokers_are == BrokersAre::perhaps_default && overlooks_environment(core->options))
+    core->log(LogLevel::warn,
+              "this client connects to 127.0.0.1:4150, although SLUICE_BROKER names another broker; to follow that "
+              "variable, call Client::connect() without options, or set `.brokers = Client::default_brokers()`");
   auto pending = core->pending<Client>();
   // The handle is moved on, so that the program has the last one, and waits for the thread when it lets go of it.
   core->post([on = core.get(), client = make_client(core), done = pending.finisher()]() mutable {
@@ -144,18 +149,28 @@ Pending<Subscriber> Client::subscribe(SubscribeOptions options, std::chrono::mil
   return start_subscriber(impl_->core, std::move(options), timeout);
 }
 
+Pending<Subscriber> Client::subscribe_with(SubscribeOptions options, sluice_detail::AnyRecordHandler handler,
+                                           std::chrono::milliseconds timeout) const {
+  if (!impl_) return kNoClient;
+  if (options.on_record || options.on_batch)
+    return impl_->core->refuse<Subscriber>(make_error(
+        ErrorCode::invalid_argument, "a subscription has one handler, so leave out `on_record` and `on_batch`"));
+  options.on_record = std::move(handler.function);
+  return subscribe(std::move(options), timeout);
+}
+
 Pending<TransactionWriter> Client::transactions(TransactionOptions options, std::chrono::milliseconds timeout) const {
   if (!impl_) return kNoClient;
   return start_writer(impl_->core, std::move(options), timeout);
 }
 
-Pending<Processor> Client::process(ProcessOptions options, sluice_transactions::ProcessFunction function,
+Pending<Processor> Client::process(ProcessOptions options, sluice_transactions::AnyProcessHandler handler,
                                    std::chrono::milliseconds timeout) const {
   if (!impl_) return kNoClient;
-  return start_processor(impl_->core, std::move(options), std::move(function), timeout);
+  return start_processor(impl_->core, std::move(options), std::move(handler), timeout);
 }
 
-Pending<Worker> Client::work(WorkOptions options, sluice_work::JobHandler handler,
+Pending<Worker> Client::work(WorkOptions options, sluice_work::AnyJobHandler handler,
                              std::chrono::milliseconds timeout) const {
   if (!impl_) return kNoClient;
   return start_worker(impl_->core, std::move(options), std::move(handler), timeout);
@@ -166,7 +181,8 @@ Pending<Reply> Client::request(Request request, std::chrono::milliseconds timeou
   return send_request(impl_->core, std::move(request), timeout);
 }
 
-Pending<Responder> Client::serve(ServeOptions options, Handler handler, std::chrono::milliseconds timeout) const {
+Pending<Responder> Client::serve(ServeOptions options, sluice_detail::AnyRequestHandler handler,
+                                 std::chrono::milliseconds timeout) const {
   if (!impl_) return kNoClient;
   return start_responder(impl_->core, std::move(options), std::move(handler), timeout);
 }
@@ -288,7 +304,7 @@ Result<void> Client::run(std::chrono::milliseconds timeout) const {
 }
 
 CloseReport Client::close(std::chrono::milliseconds timeout) const {
-  return impl_ ? impl_->close(timeout) : CloseReport{};
+  return impl_ ? impl_->close(impl_->core->or_default(timeout)) : CloseReport{};
 }
 
 /// Lets services answer the requests that they have. Producers stay open, because a service may publish before it

@@ -3,6 +3,8 @@
 // ends the thread and waits for its end (Handles). Calls after the close get an error there.
 #pragma once
 
+#include <sluice/timeouts.h>
+
 #include <algorithm>
 #include <chrono>
 #include <condition_variable>
@@ -45,9 +47,13 @@ struct Core : std::enable_shared_from_this<Core> {
   Core(ClientOptions chosen, const BrokerEntries& brokers, std::shared_ptr<Runtime> on)
       : options(std::move(chosen)), runtime(std::move(on)), cluster(*runtime, options, brokers) {}
 
+  /// For the calls in which 0 means 'at once'.
+  std::chrono::milliseconds or_default(std::chrono::milliseconds timeout) const {
+    return timeout == kDefaultTimeout ? options.timeout : timeout;
+  }
   /// How long a call may take; 0: as long as the client's calls do.
   std::chrono::milliseconds limit(std::chrono::milliseconds timeout) const {
-    if (timeout.count() < 0) return std::chrono::milliseconds(1);  // the rest of a time that is over
+    if (or_default(timeout).count() < 0) return std::chrono::milliseconds(1);  // the rest of a time that is over
     return std::min(timeout.count() > 0 ? timeout : options.timeout, kLongest);
   }
   SteadyTime deadline(std::chrono::milliseconds timeout) const {

@@ -70,7 +70,8 @@ Error Error::with_grant(std::string_view flags) const {
 
 std::string_view Error::advice() const {
   // Buckets share their codes with topics and disks, but not the remedies.
-  if (cause() == ErrorCause::bucket) return "see the message";
+  if (cause() == ErrorCause::bucket) return "";
+  if (cause() == ErrorCause::unknown_partition) return "choose another partition; the first one is 0";
   switch (code) {
     case ErrorCode::not_connected:
       return "check that the broker runs, and its native address (port 4150, unless --native-listen says otherwise)";
@@ -121,13 +122,13 @@ std::string_view Error::advice() const {
     case ErrorCode::unauthorized: return "ask an administrator for the right";
     case ErrorCode::conflict: return "somebody else has changed it: read it again, and decide anew";
     case ErrorCode::internal: return "see the broker's log";
-    case ErrorCode::invalid_argument: return "correct it as the message says";
-    default: return retriable ? "try again a little later" : "see the message";
+    case ErrorCode::invalid_argument: return "";
+    default: return retriable ? "try again a little later" : "";
   }
 }
 
 std::string Error::text() const {
-  return message + " (" + std::string(error_name(code)) + "): " + std::string(advice());
+  return message + " (" + std::string(error_name(code)) + (advice().empty() ? ")" : "): ") + std::string(advice());
 }
 
 Error inherited_error() {

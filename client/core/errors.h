@@ -15,6 +15,10 @@ inline Error make_error(ErrorCode code, std::string message, bool retriable = fa
   return Error{code, std::move(message), retriable, 0};
 }
 
+inline Error unknown_partition(std::string message) {
+  return make_error(ErrorCode::unknown_topic, std::move(message)).with_detail({ErrorCause::unknown_partition});
+}
+
 /// Returns `why` under another code, with its details. `before` precedes its message.
 inline Error caused_by(const Error& why, ErrorCode code, bool retriable, const std::string& before = "") {
   return {code, before + why.message, retriable, 0, why.detail};

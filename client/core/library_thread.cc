@@ -17,6 +17,7 @@ namespace sluice {
 namespace {
 
 std::atomic<unsigned> fork_count{0};
+thread_local std::optional<sigset_t> starters_mask;  ///< on the threads that block the program's signals
 
 /// The threads that were left to end alone. Never destroyed: one may end when all else is gone.
 struct LeftThreads {
@@ -86,20 +87,36 @@ class SignalsBlocked {
 
 unsigned forks() { return fork_count.load(std::memory_order_relaxed); }
 
-std::thread start_thread(UniqueFunction<void()> work) {
-  static const WaitAtExit wait_at_exit;
-  const SignalsBlocked blocked;
-  return std::thread(std::move(work));
+sigset_t program_signal_mask() {
+  if (starters_mask) return *starters_mask;
+  sigset_t mask;
+  pthread_sigmask(SIG_SETMASK, nullptr, &mask);
+  return mask;
 }
 
-LibraryThread::LibraryThread(UniqueFunction<void()> work)
-    : thread_(start_thread([done = done_, work = std::move(work)]() mutable {
-        work();
-        work = nullptr;
-        const std::lock_guard lock(left_threads->mutex);
-        *done = true;
-        left_threads->changed.notify_all();
-      })) {}
+std::thread start_thread(UniqueFunction<void()> work, std::optional<sigset_t> mask) {
+  static const WaitAtExit wait_at_exit;
+  const sigset_t starters = program_signal_mask();
+  const SignalsBlocked blocked;
+  return std::thread([work = std::move(work), mask, starters]() mutable {
+    if (mask)
+      pthread_sigmask(SIG_SETMASK, &*mask, nullptr);
+    else
+      starters_mask = starters;
+    work();
+  });
+}
+
+LibraryThread::LibraryThread(UniqueFunction<void()> work, std::optional<sigset_t> mask)
+    : thread_(start_thread(
+          [done = done_, work = std::move(work)]() mutable {
+            work();
+            work = nullptr;
+            const std::lock_guard lock(left_threads->mutex);
+            *done = true;
+            left_threads->changed.notify_all();
+          },
+          mask)) {}
 
 void LibraryThread::leave() {
   std::vector<LeftThreads::One> ended;

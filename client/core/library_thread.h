@@ -7,7 +7,9 @@
 #pragma once
 
 #include <chrono>
+#include <csignal>
 #include <memory>
+#include <optional>
 #include <thread>
 
 #include "protocol/base/unique_function.h"
@@ -20,14 +22,18 @@ inline constexpr std::chrono::seconds kExitPatience{2};
 /// number has no thread in this process, and its locks may be held for ever.
 unsigned forks();
 
-/// A thread of the library. It takes no signals, which are the program's, but for those that tell of the thread itself:
-/// crashes and SIGPROF. Throws std::system_error where the process may have no more threads.
-std::thread start_thread(UniqueFunction<void()> work);
+/// The signals that the calling thread blocks. A thread of the library answers for the program's thread that started it.
+sigset_t program_signal_mask();
+
+/// Starts a thread. Without a `mask` it blocks all signals except crashes and SIGPROF, because they are the program's.
+/// A thread for handlers needs program_signal_mask(), because the processes that they start inherit it.
+/// Throws std::system_error where the process may have no more threads.
+std::thread start_thread(UniqueFunction<void()> work, std::optional<sigset_t> mask = {});
 
 class LibraryThread {
  public:
   /// Throws as start_thread().
-  explicit LibraryThread(UniqueFunction<void()> work);
+  explicit LibraryThread(UniqueFunction<void()> work, std::optional<sigset_t> mask = {});
   /// Either join() or leave() was called.
   ~LibraryThread() = default;
   void join() { thread_.join(); }

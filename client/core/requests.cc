@@ -83,7 +83,23 @@ struct Invocation::Impl {
   std::string caller;  ///< empty: kAnonymousPrincipal
   std::atomic<bool> answered{false};
   std::weak_ptr<Responder::Impl> counted_by;  ///< for its max_in_flight
+  std::atomic<int> holders{1};                ///< its Invocation, and a running handler that will return an outcome
+  std::optional<Result<void>> outcome;
 
+  /// The last holder answers, if the program has not.
+  void release() {
+    if (--holders != 0 || answered) return;
+    if (!outcome) return fail(kNotAnswered, "the service let the request go without an answer");
+    if (*outcome) return answer({}, {});
+    const Error& error = outcome->error();
+    fail(error.service_code != 0 ? error.service_code : kNotAnswered, error.message);
+  }
+  void fail(std::int32_t code, std::string_view message) {
+    pb::Reply refusal;
+    refusal.mutable_error()->set_code(code);
+    refusal.mutable_error()->set_message(to_utf8(message));
+    answer(std::move(refusal), {});
+  }
   void answer(pb::Reply reply, std::string_view with) {
     if (core->runtime->inherited() || answered.exchange(true)) return;
     reply.set_token(token);
@@ -123,7 +139,7 @@ Invocation& Invocation::operator=(Invocation&& other) noexcept {
   return *this;
 }
 Invocation::~Invocation() {
-  if (answers_ && !impl_->answered) fail(kNotAnswered, "the service let the request go without an answer");
+  if (answers_) impl_->release();
 }
 std::string_view Invocation::body() const { return impl_ ? as_text(impl_->body) : std::string_view(); }
 std::span<const OwnedHeader> Invocation::headers() const {
@@ -140,17 +156,13 @@ void Invocation::reply(std::string_view body, std::vector<OwnedHeader> headers) 
   impl_->answer(std::move(reply), body);
 }
 void Invocation::fail(std::int32_t code, std::string_view message) const {
-  if (!impl_) return;
-  pb::Reply reply;
-  reply.mutable_error()->set_code(code);
-  reply.mutable_error()->set_message(to_utf8(message));
-  impl_->answer(std::move(reply), {});
+  if (impl_) impl_->fail(code, message);
 }
 
 // ---- Services ----
 
-Pending<Responder> start_responder(const std::shared_ptr<Core>& core, ServeOptions options, Handler handler,
-                                   std::chrono::milliseconds timeout) {
+Pending<Responder> start_responder(const std::shared_ptr<Core>& core, ServeOptions options,
+                                   sluice_detail::AnyRequestHandler handler, std::chrono::milliseconds timeout) {
   if (core->runtime->inherited()) return core->pending<Responder>();
   if (!handler)
     return core->refuse<Responder>(make_error(ErrorCode::invalid_argument, "nobody is named who answers the requests"));
@@ -327,12 +339,21 @@ void Responder::Impl::handle(const std::shared_ptr<Invocation::Impl>& request, S
     if (request->left.count() < 0 || core->ended)
       return Invocation(request).fail(kOverloaded, "the service had no time for the request");
   }
-  if (!workers.apart()) return handler(Invocation(request));
-  try {
-    handler(Invocation(request));
-  } catch (...) {
-    core->log(LogLevel::warn, fmt::format("the handler of '{}' has failed: {}", options.subject, exception_text()));
+  const auto call = [&] {
+    Result<void> outcome = handler.function(Invocation(request));
+    if (handler.returns_outcome) request->outcome = std::move(outcome);
+  };
+  if (handler.returns_outcome) ++request->holders;
+  if (workers.apart()) {
+    try {
+      call();
+    } catch (...) {
+      core->log(LogLevel::warn, fmt::format("the handler of '{}' has failed: {}", options.subject, exception_text()));
+    }
+  } else {
+    call();
   }
+  if (handler.returns_outcome) request->release();
 }
 
 /// The nodes have given these requests up, and may send others in their place.

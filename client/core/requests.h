@@ -10,8 +10,8 @@
 namespace sluice {
 
 Pending<Reply> send_request(const std::shared_ptr<Core>& core, Request&& request, std::chrono::milliseconds timeout);
-Pending<Responder> start_responder(const std::shared_ptr<Core>& core, ServeOptions options, Handler handler,
-                                   std::chrono::milliseconds timeout);
+Pending<Responder> start_responder(const std::shared_ptr<Core>& core, ServeOptions options,
+                                   sluice_detail::AnyRequestHandler handler, std::chrono::milliseconds timeout);
 
 /// Ends services. They accept no more requests, and may answer those that they have. Calls `done` when all are
 /// answered, or at the deadline. Used on the loop's thread.
@@ -19,7 +19,7 @@ void end_services(const std::shared_ptr<Core>& core, const std::vector<std::shar
                   SteadyTime deadline, UniqueFunction<void()> done);
 
 struct Responder::Impl final : ClusterObserver, std::enable_shared_from_this<Responder::Impl> {
-  Impl(std::shared_ptr<Core> on, ServeOptions chosen, Handler called)
+  Impl(std::shared_ptr<Core> on, ServeOptions chosen, sluice_detail::AnyRequestHandler called)
       : core(std::move(on)), options(std::move(chosen)), handler(std::move(called)) {}
 
   void start(SteadyTime deadline, UniqueFunction<void(Result<void>)> done);
@@ -33,7 +33,7 @@ struct Responder::Impl final : ClusterObserver, std::enable_shared_from_this<Res
 
   const std::shared_ptr<Core> core;
   const ServeOptions options;
-  const Handler handler;
+  const sluice_detail::AnyRequestHandler handler;
   Workers workers;
 
  private:

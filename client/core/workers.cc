@@ -38,9 +38,11 @@ Result<void> Workers::start(std::uint32_t threads, Executor executor) {
   try {
     threads_.reserve(threads);
     while (threads_.size() < threads)
-      threads_.push_back(std::make_unique<LibraryThread>([queue = queue_] {
-        while (const Callback<void()> task = queue->take()) task();
-      }));
+      threads_.push_back(std::make_unique<LibraryThread>(
+          [queue = queue_] {
+            while (const Callback<void()> task = queue->take()) task();
+          },
+          program_signal_mask()));
   } catch (const std::exception& error) {
     return make_error(ErrorCode::limit_reached,
                       fmt::format("this process can't start {} workers: {}", threads, error.what()), true);

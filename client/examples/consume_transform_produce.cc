@@ -7,7 +7,7 @@
 // header, and goes to the partition with the same number, in order. So the last record of an output partition
 // tells where to continue, and no other state is needed. Retries within one run make no duplicates, since
 // producers are idempotent. Only one process at a time may run it. With --once it ends when it has caught up.
-#include <sluice/client.h>
+#include <sluice/sluice.h>
 
 #include <algorithm>
 #include <atomic>
@@ -47,7 +47,7 @@ sluice::Result<std::int64_t> where_to_go_on(sluice::Client& client, const std::s
 }
 
 int complain(const sluice::Error& error) {
-  std::cerr << error.text() << '\n';
+  std::cerr << error << '\n';
   return 1;
 }
 
@@ -57,9 +57,9 @@ int main(int argc, char** argv) {
   const bool once = std::strcmp(argv[argc - 1], "--once") == 0;
   if (once) --argc;
   if (argc < 3) return std::cerr << "usage: consume_transform_produce FROM TO [BROKER] [--once]\n", 2;
-  const std::string from = argv[1], to = argv[2], broker = argc > 3 ? argv[3] : "127.0.0.1:4150";
+  const std::string from = argv[1], to = argv[2];
 
-  auto client = sluice::Client::connect({.brokers = {broker}}).get();
+  auto client = (argc > 3 ? sluice::Client::connect({.brokers = {argv[3]}}) : sluice::Client::connect()).get();
   if (!client) return complain(client.error());
   auto input = client->admin().describe_topic(from).get();
   if (!input) return complain(input.error());
@@ -87,7 +87,7 @@ int main(int argc, char** argv) {
   std::atomic<bool> failed{false};
   sluice::ProducerOptions reporting;
   reporting.on_delivery = [&failed](const sluice::DeliveryReport& report) {
-    if (report.error && !failed.exchange(true)) std::cerr << report.error->text() << '\n';
+    if (report.error && !failed.exchange(true)) std::cerr << *report.error << '\n';
   };
   sluice::Producer producer = client->producer(std::move(reporting));
   std::int64_t done = 0;

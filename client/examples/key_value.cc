@@ -3,7 +3,7 @@
 //   key_value TOPIC [BROKER] < FILE
 //
 // Any number of these programs may run at once. No step is lost or doubled, and no two of them print the same value.
-#include <sluice/key_value.h>
+#include <sluice/sluice.h>
 
 #include <cstdlib>
 #include <iostream>
@@ -22,14 +22,14 @@ static sluice::Result<long long> count(const sluice::KeyValue& counters, const s
 
 int main(int argc, char** argv) {
   if (argc < 2) return std::cerr << "usage: key_value TOPIC [BROKER] < FILE\n", 2;
-  auto client = sluice::Client::connect({.brokers = {argc > 2 ? argv[2] : "127.0.0.1:4150"}}).get();
-  if (!client) return std::cerr << client.error().text() << '\n', 1;
+  auto client = (argc > 2 ? sluice::Client::connect({.brokers = {argv[2]}}) : sluice::Client::connect()).get();
+  if (!client) return std::cerr << client.error() << '\n', 1;
 
   auto counters = client->key_value(argv[1]).get();  // creates the topic if it is missing
-  if (!counters) return std::cerr << counters.error().text() << '\n', 1;
+  if (!counters) return std::cerr << counters.error() << '\n', 1;
   for (std::string name; std::getline(std::cin, name);) {
     const auto value = count(*counters, name);
-    if (!value) return std::cerr << value.error().text() << '\n', 1;
+    if (!value) return std::cerr << value.error() << '\n', 1;
     std::cout << name << ' ' << *value << '\n' << std::flush;
   }
 }

@@ -4,7 +4,7 @@
 //
 // Start several, and kill them or the broker at any time. The entries always add up to 0, and each transfer is booked
 // once. With an INSTANCE, the next process of that name goes on without a pause.
-#include <sluice/transactions.h>
+#include <sluice/sluice.h>
 
 #include <iostream>
 #include <sstream>
@@ -26,11 +26,11 @@ void book(const sluice::Record& transfer, sluice::Transaction& out) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  auto client = sluice::Client::connect({.brokers = {argc > 1 ? argv[1] : "127.0.0.1:4150"}}).get();
-  if (!client) return std::cerr << client.error().text() << '\n', 1;
+  auto client = (argc > 1 ? sluice::Client::connect({.brokers = {argv[1]}}) : sluice::Client::connect()).get();
+  if (!client) return std::cerr << client.error() << '\n', 1;
   auto job =
       client->process({.topics = {"transfers"}, .group = "bank", .instance = argc > 2 ? argv[2] : ""}, book).get();
-  if (!job) return std::cerr << job.error().text() << '\n', 1;
-  if (auto ended = client->run(); !ended) return std::cerr << ended.error().text() << '\n', 1;  // waits for SIGTERM
+  if (!job) return std::cerr << job.error() << '\n', 1;
+  if (auto ended = client->run(); !ended) return std::cerr << ended.error() << '\n', 1;  // waits for SIGTERM
   std::cout << job->statistics().records << " transfers\n";
 }

@@ -1,7 +1,7 @@
 // Streams standard input into an object, and then the object to standard output. Its memory does not grow with the size.
 //
 //   objects BUCKET NAME [BROKER] < FILE > COPY
-#include <sluice/objects.h>
+#include <sluice/sluice.h>
 
 #include <iostream>
 #include <string>
@@ -26,19 +26,19 @@ static sluice::Result<void> print(const sluice::ObjectReader& reader) {
 
 int main(int argc, char** argv) {
   if (argc < 3) return std::cerr << "usage: objects BUCKET NAME [BROKER] < FILE > COPY\n", 2;
-  auto client = sluice::Client::connect({.brokers = {argc > 3 ? argv[3] : "127.0.0.1:4150"}}).get();
-  if (!client) return std::cerr << client.error().text() << '\n', 1;
+  auto client = (argc > 3 ? sluice::Client::connect({.brokers = {argv[3]}}) : sluice::Client::connect()).get();
+  if (!client) return std::cerr << client.error() << '\n', 1;
 
   const sluice::Bucket bucket = client->objects(argv[1]);
   const auto upload = bucket.upload().get();  // creates the bucket if it is missing
-  if (!upload) return std::cerr << upload.error().text() << '\n', 1;
+  if (!upload) return std::cerr << upload.error() << '\n', 1;
   const auto stored = store(*upload, argv[2]);
   if (!stored) {
     (void)upload->abort().get();  // otherwise its bytes stay for a day
-    return std::cerr << stored.error().text() << '\n', 1;
+    return std::cerr << stored.error() << '\n', 1;
   }
   std::cerr << stored->size << " bytes, " << stored->digest << '\n';
 
   const auto printed = bucket.read(argv[2], {.revision = stored->revision}).get().and_then(print);
-  if (!printed) return std::cerr << printed.error().text() << '\n', 1;
+  if (!printed) return std::cerr << printed.error() << '\n', 1;
 }

@@ -4,7 +4,7 @@
 //
 // The program decides on the bookings that it has read. The broker stores the new one only if the account has no later
 // booking. So several programs can book at once, without a lock.
-#include <sluice/client.h>
+#include <sluice/sluice.h>
 
 #include <cstdlib>
 #include <iostream>
@@ -13,12 +13,12 @@
 using namespace std::chrono_literals;
 
 static long long amount_of(std::string_view text) { return std::strtoll(std::string(text).c_str(), nullptr, 10); }
-static int failed(const sluice::Error& error) { return std::cerr << error.text() << '\n', 1; }
+static int failed(const sluice::Error& error) { return std::cerr << error << '\n', 1; }
 
 int main(int argc, char** argv) {
   if (argc < 3) return std::cerr << "usage: publish_if ACCOUNT AMOUNT [BROKER]\n", 2;
   const std::string account = argv[1], amount = argv[2];
-  auto client = sluice::Client::connect({.brokers = {argc > 3 ? argv[3] : "127.0.0.1:4150"}}).get();
+  auto client = (argc > 3 ? sluice::Client::connect({.brokers = {argv[3]}}) : sluice::Client::connect()).get();
   if (!client) return failed(client.error());
   auto made =
       client->admin().create_topic({.name = "bookings", .partitions = 1, .settings = {{"retention.ms", "-1"}}}).get();

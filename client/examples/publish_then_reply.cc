@@ -4,14 +4,13 @@
 //
 // The callback of the publish sends the reply, so nothing waits meanwhile.
 // Orders that arrive together are written to the disk together.
-#include <sluice/client.h>
+#include <sluice/sluice.h>
 
 #include <iostream>
 
 int main(int argc, char** argv) {
-  const std::string broker = argc > 1 ? argv[1] : "127.0.0.1:4150";
-  auto client = sluice::Client::connect({.brokers = {broker}}).get();
-  if (!client) return std::cerr << client.error().text() << '\n', 1;
+  auto client = (argc > 1 ? sluice::Client::connect({.brokers = {argv[1]}}) : sluice::Client::connect()).get();
+  if (!client) return std::cerr << client.error() << '\n', 1;
 
   auto take = [producer = client->producer()](sluice::Invocation order) {
     const std::string_view goods = order.body();
@@ -22,11 +21,11 @@ int main(int argc, char** argv) {
                      });
   };
   auto service = client->serve({.subject = "order"}, take).get();
-  if (!service) return std::cerr << service.error().text() << '\n', 1;
+  if (!service) return std::cerr << service.error() << '\n', 1;
 
   for (const char* goods : {"two apples", "a pear"}) {
     auto reply = client->request({.subject = "order", .body = goods}, std::chrono::seconds(5)).get();
-    if (!reply) return std::cerr << reply.error().text() << '\n', 1;
+    if (!reply) return std::cerr << reply.error() << '\n', 1;
     std::cout << goods << ": " << reply->body << '\n';
   }
   return 0;

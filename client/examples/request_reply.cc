@@ -5,15 +5,14 @@
 //
 // Every call has a deadline. Its error tells whether nobody serves the
 // subject, all services are busy, or the service itself reports an error.
-#include <sluice/client.h>
+#include <sluice/sluice.h>
 
 #include <iostream>
 #include <map>
 
 int main(int argc, char** argv) {
-  const std::string broker = argc > 1 ? argv[1] : "127.0.0.1:4150";
-  auto client = sluice::Client::connect({.brokers = {broker}}).get();
-  if (!client) return std::cerr << client.error().text() << '\n', 1;
+  auto client = (argc > 1 ? sluice::Client::connect({.brokers = {argv[1]}}) : sluice::Client::connect()).get();
+  if (!client) return std::cerr << client.error() << '\n', 1;
 
   const std::map<std::string, std::string, std::less<>> prices = {{"apples", "2.40"}, {"pears", "3.10"}};
   auto service = client
@@ -24,7 +23,7 @@ int main(int argc, char** argv) {
                                invocation.reply(found->second, {{"currency", "EUR"}});
                              })
                      .get();
-  if (!service) return std::cerr << service.error().text() << '\n', 1;
+  if (!service) return std::cerr << service.error() << '\n', 1;
 
   for (const char* fruit : {"apples", "pears", "unicorns"}) {
     auto reply = client->request({.subject = "price", .body = fruit}, std::chrono::seconds(2)).get();
@@ -33,7 +32,7 @@ int main(int argc, char** argv) {
     else if (reply.error().code == sluice::ErrorCode::service_error)
       std::cout << fruit << ": " << reply.error().service_code << ' ' << reply.error().message << '\n';
     else
-      return std::cerr << reply.error().text() << '\n', 1;
+      return std::cerr << reply.error() << '\n', 1;
   }
   (void)service->close().get();
   auto nobody = client->request({.subject = "price", .body = "apples"}, std::chrono::seconds(2)).get();

@@ -62,10 +62,10 @@ class Commands(CliTest):
 
     def test_the_program_of_the_readme(self):
         self.topic("orders", "--partitions", "1")
-        (self.scratch / "main.cc").write_text(blocks("README.md", "cpp")[0].replace(":4150", f":{self.node.native_port}"))
+        (self.scratch / "main.cc").write_text(blocks("README.md", "cpp")[0])
         library = programs() / "lib"
         self.type_line(f"g++-12 -std=c++20 -Wall -Werror main.cc -I {ROOT}/client/include -L {library} -lsluice -Wl,-rpath,{library}")
-        self.assertEqual(self.type_line("./a.out"), "order 18: 3.10 EUR\n")
+        self.assertEqual(self.type_line(f"SLUICE_BROKER=127.0.0.1:{self.node.native_port} ./a.out"), "order 18: 3.10 EUR\n")
 
     def test_key_value_topics(self):
         self.type_line("PATH=build/release:$PATH")

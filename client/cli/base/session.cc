@@ -170,7 +170,7 @@ Result<Client> Session::connect_to(const BrokerChoice& broker, std::string name,
   wanted.cache_dir = std::move(cache_dir);
   const auto until = std::chrono::steady_clock::now() + std::min(kBrokerStart, timeout());
   while (true) {
-    auto client = Client::connect(wanted).get();
+    auto client = sluice_detail::connect(wanted, sluice_detail::BrokersAre::chosen).get();
     if (client || !waits || client.error().code != ErrorCode::not_connected ||
         std::chrono::steady_clock::now() >= until)
       return client;

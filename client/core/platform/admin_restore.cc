@@ -24,8 +24,7 @@ struct RestoringBatch : std::enable_shared_from_this<RestoringBatch> {
     if (auto parsed = parse_header(answer, layout); !parsed) return done(to_public(parsed.error()));
     if (layout.errors_size() != 0) return done(to_public(layout.errors(0)));
     if (layout.topics_size() != 1 || name.partition < 0 || name.partition >= layout.topics(0).partitions_size())
-      return done(
-          make_error(ErrorCode::unknown_topic, fmt::format("'{}' has no partition {}", name.topic, name.partition)));
+      return done(unknown_partition(fmt::format("'{}' has no partition {}", name.topic, name.partition)));
     // A leader that is down must not take all the time that the caller has for another try.
     constexpr Nanos kLeaderPatience = std::chrono::seconds(3);
     core->cluster.follow_nodes();

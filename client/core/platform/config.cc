@@ -19,6 +19,7 @@
 #include "protocol/platform/refusal_mark.h"
 #include "protocol/platform/setting_lists.h"
 #include "protocol/platform/setting_name.h"
+#include "protocol/platform/setting_units.h"
 
 namespace sluice_config {
 
@@ -66,6 +67,7 @@ struct Config::Impl : std::enable_shared_from_this<Config::Impl> {
   std::vector<ConfigChange> merge(const ChangedRows& rows);
   /// Adds the former values of the names that this may concern.
   void replace_lists(std::map<std::string, std::optional<ConfigEntry>>& before);
+  void follow(const std::string& name, const Changed& changed);
   void end();
 
   const std::shared_ptr<Core> core;
@@ -184,6 +186,21 @@ void Config::Impl::take(const ChangedRows& rows, bool follows, bool cached) {
   });
 }
 
+void Config::Impl::follow(const std::string& name, const Changed& changed) {
+  std::vector<ConfigChange> present;
+  {
+    const auto lock = locked();
+    if (!ended) watchers.emplace(name, changed);
+    for (auto [at, last] = name.empty() ? std::pair(settings.begin(), settings.end()) : settings.equal_range(name);
+         at != last; ++at)
+      if (auto entry = winner(at->first)) present.push_back({at->first, {}, std::move(entry), revision});
+  }
+  call_program("follow()", [self = shared_from_this(), changed, present = std::move(present)] {
+    for (const ConfigChange& change : present)
+      if (!self->muted) changed(change);
+  });
+}
+
 void Config::Impl::end() {
   if (const auto reading = read.lock()) reading->end();
   publish_refusals(*core, this, {});
@@ -254,6 +271,13 @@ void Config::watch(std::string name, Callback<void(const ConfigChange&)> changed
   if (!impl_->ended) impl_->watchers.emplace(std::move(name), std::move(changed));
 }
 
+void Config::follow(std::string name, Callback<void(const ConfigChange&)> changed) const {
+  if (!impl_ || impl_->core->runtime->inherited()) return;
+  impl_->core->post([impl = impl_->shared_from_this(), name = setting_name(name), changed = std::move(changed)] {
+    impl->follow(name, changed);
+  });
+}
+
 std::uint64_t Config::revision() const {
   if (!impl_) return 0;
   const auto lock = impl_->locked();
@@ -316,6 +340,11 @@ Result<bool> Config::to_bool(const ConfigEntry& entry) {
   const auto* const word = find_word(kWords, trimmed(entry.value));
   if (word == kWords.end()) return undecodable(entry, "true or false");
   return (word - kWords.begin()) % 2 == 1;
+}
+
+std::int64_t Config::to_ms(const ConfigEntry& entry) {
+  const std::string_view text = trimmed(entry.value);
+  return text == "0" ? 0 : parse_duration_ms(text).value_or(-1);
 }
 
 }  // namespace sluice_config

@@ -56,7 +56,8 @@ void Lock::Impl::start(std::chrono::milliseconds timeout, Taken taken) {
   frame_.set_value(std::exchange(options_.value, {}));
   frame_.set_ttl_ms(static_cast<std::uint32_t>(options_.ttl.count()));
   frame_.set_delay_ms(static_cast<std::uint32_t>(options_.delay.count()));
-  if (timeout.count() != 0 || !options_.wait) set_timer(deadline_, core->limit(timeout), &Impl::time_out);
+  if ((timeout.count() != 0 && timeout != kForever) || !options_.wait)
+    set_timer(deadline_, core->limit(timeout), &Impl::time_out);
   core->runtime->protect_heartbeats();
   core->cluster.follow_nodes();  // so the client leaves a node that hangs
   try_to_take();

@@ -130,7 +130,11 @@ void Registration::Impl::tell_closers() {
 }
 
 void Registration::Impl::let_go() {
-  muted = true;
+  constexpr std::chrono::seconds kAtOnce{1};
+  if (!muted.exchange(true) && core->runtime->any_steady() - handed_at < kAtOnce)
+    core->log(LogLevel::warn, fmt::format("the instance '{}' ends just after its start, because its Registration was "
+                                          "destroyed; keep it in a variable, or call close() if that is intended",
+                                          id));
   core->post([self = shared_from_this()] { self->close(self->core->deadline({}), [](const Result<void>&) {}); });
 }
 
@@ -418,6 +422,7 @@ Pending<Registration> start_registration(const std::shared_ptr<Core>& core, Regi
   }
   core->post([impl, timeout, done = pending.finisher()] {
     impl->start(impl->core->deadline(timeout), [impl, done](const Result<void>& outcome) {
+      impl->handed_at = impl->core->runtime->any_steady();
       outcome ? done(Registration(handle_of(*impl->core, impl))) : done(outcome.error());
     });
   });

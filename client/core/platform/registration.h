@@ -37,8 +37,9 @@ struct sluice_discovery::Registration::Impl final : sluice::ClusterObserver, std
   void send_next();
 
   const std::shared_ptr<sluice::Core> core;
-  std::string id;   ///< set before there are handles
-  std::string key;  ///< empty until the first REGISTERED; written under the core's mutex
+  std::string id;                   ///< set before there are handles
+  sluice::SteadyTime handed_at{0};  ///< likewise, from Runtime::any_steady()
+  std::string key;                  ///< empty until the first REGISTERED; written under the core's mutex
   std::atomic<InstanceState> state = InstanceState::starting;
   std::atomic<bool> muted = false;  ///< the application has ended the registration
 

@@ -1,4 +1,4 @@
-// What the parts of one producer share: its client, its options, and the ways to ask for its next turn.
+// The parts of one producer share this context: the client, the options, and the ways to ask for the next turn.
 // Thread safety: the loop's thread, except for the constants and queue_turn(). Producer::Impl is the only subclass.
 #pragma once
 

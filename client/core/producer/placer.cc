@@ -7,8 +7,8 @@
 namespace sluice {
 
 Error no_such_partition(const TopicLayout& layout, std::int32_t index) {
-  return make_error(ErrorCode::unknown_topic, fmt::format("'{}' has {} partitions, and none with index {}", layout.name,
-                                                          layout.partitions.size(), index));
+  return unknown_partition(
+      fmt::format("'{}' has {} partitions, and none with index {}", layout.name, layout.partitions.size(), index));
 }
 
 void ProducerPlacer::follow_layout() {

@@ -1,4 +1,4 @@
-// What becomes of a batch after an answer, or without one: an outcome or a retry. See sender.h.
+// An answer, or the lack of one, leads to an outcome or a retry. See sender.h.
 #include <fmt/format.h>
 
 #include "client/core/producer/sender.h"

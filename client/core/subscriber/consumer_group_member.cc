@@ -4,7 +4,7 @@
 #include <fmt/core.h>
 
 #include "client/core/positions.h"
-#include "protocol/base/topic_pattern.h"
+#include "client/core/subscriber/group_hints.h"
 #include "protocol/native/groups.pb.h"
 #include "protocol/native/topics.pb.h"
 #include "protocol/native/values.h"
@@ -32,27 +32,6 @@ void ConsumerGroupMember::join() {
                     core_.runtime->random().next());
   beat();
   commit_later();
-}
-
-/// A member waits for its topics, so a typing error would go unnoticed.
-void ConsumerGroupMember::warn_of_missing_topics() {
-  auto question = std::make_shared<pb::Layout>();
-  for (const std::string& topic : options_.topics)
-    if (TopicPattern::parse(topic)->is_literal()) question->add_names(topic);
-  if (question->names_size() == 0) return;
-  core_.cluster.ask(
-      FrameKind::layout, question, true, core_.deadline({}),
-      [self = shared_from_this(), question](const Result<Frame>& answer) {
-        pb::LayoutReply reply;
-        if (self->has_left() || !answer || !parse_header(*answer, reply)) return;
-        std::set<std::string> missing(question->names().begin(), question->names().end());
-        for (const auto& topic : reply.topics()) missing.erase(topic.name());
-        for (const std::string& topic : missing)
-          self->core_.cluster.log(
-              LogLevel::warn,
-              fmt::format("group '{}' waits for the topic '{}', which does not exist; check its name, or create it",
-                          self->options_.group, topic));
-      });
 }
 
 // ---- Heartbeats ----
@@ -150,7 +129,7 @@ void ConsumerGroupMember::beaten(Result<Frame> answer) {
   epoch_ = told.epoch();
   if (!topics_revision_) {
     topics_revision_ = told.topics_revision();
-    warn_of_missing_topics();
+    warn_of_missing_topics(core_, options_);
   }
   if (told.assigned()) assigned(told);
   if (choosing_.empty()) owner_.started({});
@@ -232,6 +211,7 @@ void ConsumerGroupMember::begin_at(std::vector<PartPtr> parts) {
                                   if (self->has_left() || self->choosing_ != parts) return;
                                   if (!committed) return again(committed.error());
                                   self->choosing_.clear();
+                                  warn_of_skipped_records(self->core_, self->options_, parts);
                                   self->read_too(parts);
                                   self->owner_.started({});
                                 });
@@ -317,8 +297,7 @@ void ConsumerGroupMember::leave_partitions() {
     }
   }
   for (const PartPtr& part : over) {
-    owner_.answer_seek(*part,
-                       make_error(ErrorCode::unknown_topic, "another member of the group reads the partition now"));
+    owner_.answer_seek(*part, unknown_partition("another member of the group reads the partition now"));
     owner_.notice({.kind = SubscriptionNotice::Kind::gone, .partition = part->name, .why = {}});
   }
   // The other member begins behind these notices, unless they take longer than a heartbeat.

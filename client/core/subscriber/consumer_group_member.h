@@ -133,7 +133,6 @@ class ConsumerGroupMember {
   void leave_partitions();
   void leave_partitions_at(SteadyTime when);
   void lose_partitions(const Error& why);
-  void warn_of_missing_topics();
   // consumer_group_member_progress.cc
   bool still_counts(const Inbox::Slice& slice) REQUIRES(&Inbox::mutex);
   void commit_step(const PartPtr& part);

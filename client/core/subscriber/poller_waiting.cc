@@ -78,6 +78,7 @@ Result<Poller::HeldPtr> Poller::poll(Use use, std::chrono::milliseconds timeout)
   if (core_.runtime->inherited()) return inherited_error();
   if (use == Use::records) has_loops_ = true;
   asked_again();
+  timeout = core_.or_default(timeout);
   const auto deadline = std::chrono::steady_clock::now() + std::min(timeout, kLongest);
   while (true) {
     if (HeldPtr held = take(use)) return held;

@@ -208,8 +208,7 @@ void Subscriber::Impl::seek(const TopicPartition& name, Position to, SteadyTime 
   if (auto refused = no_place(to)) return done(std::move(*refused));
   const auto found = inbox_.parts().find({name.topic, name.partition});
   if (found == inbox_.parts().end())
-    return done(make_error(ErrorCode::unknown_topic,
-                           fmt::format("'{}' partition {} is not subscribed to", name.topic, name.partition)));
+    return done(unknown_partition(fmt::format("'{}' partition {} is not subscribed to", name.topic, name.partition)));
   if (!options.queue_group.empty())
     return done(make_error(ErrorCode::unsupported, "members of a queue group share a position, and cannot seek"));
   const PartPtr part = found->second;
@@ -303,8 +302,7 @@ Result<void> Subscriber::Impl::pause(const std::vector<TopicPartition>& names, b
     const auto found = inbox_.parts().find({name.topic, name.partition});
     if (found == inbox_.parts().end() && group_ && !paused) continue;  // another member has got it since the pause
     if (found == inbox_.parts().end())
-      return make_error(ErrorCode::unknown_topic,
-                        fmt::format("'{}' partition {} is not subscribed to", name.topic, name.partition));
+      return unknown_partition(fmt::format("'{}' partition {} is not subscribed to", name.topic, name.partition));
     if (!paused) go_back(*found->second);
     const MutexLock lock(inbox_.mutex);
     found->second->paused = paused;

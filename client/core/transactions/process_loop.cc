@@ -17,7 +17,7 @@ Result<void> ProcessLoop::run(Poller& poller) {
     if (!polled) break;
     if (*polled) take(**polled);
   }
-  function_ = nullptr;
+  handler_ = nullptr;
   return open_ ? commit() : Result<void>();
 }
 
@@ -43,16 +43,20 @@ void ProcessLoop::call_function(Poller::Held& held, std::size_t most_records) {
   Transaction out(open_);
   const Record* const first = held.slice.records.data();
   std::size_t count = 0;
+  std::optional<std::string> failure;
   try {
     do {
-      function_(first[count++], out);
-    } while (count < most_records && first + count < held.until.load(std::memory_order_relaxed));
+      if (const Result<void> done = handler_.function(first[count++], out); !done) failure = done.error().message;
+    } while (!failure && count < most_records && first + count < held.until.load(std::memory_order_relaxed));
   } catch (...) {
+    failure = exception_text();
+  }
+  if (failure) {
     const Record& record = first[count - 1];
-    thrown_in_ = held.slice.part().get();
+    failed_in_ = held.slice.part().get();
     open_->fail(
         make_error(ErrorCode::aborted, fmt::format("the record at offset {} of '{}' partition {} has failed: {}",
-                                                   record.offset, record.topic, record.partition, exception_text())));
+                                                   record.offset, record.topic, record.partition, *failure)));
   }
   open_->consume(held, count);
   held.put_back(count, false);
@@ -64,11 +68,11 @@ Result<void> ProcessLoop::commit() {
   for (const ConsumedPositions::Range& range : open_->positions().ranges()) {
     const Inbox::PartPtr& part = range.pin.slice.part();
     records += range.records;
-    if (thrown_in_ != nullptr && thrown_in_ != part.get()) continue;
-    const std::size_t fewer = thrown_in_ != nullptr ? range.records - 1 : range.records / 2;
+    if (failed_in_ != nullptr && failed_in_ != part.get()) continue;
+    const std::size_t fewer = failed_in_ != nullptr ? range.records - 1 : range.records / 2;
     involved.emplace_back(part, Suspect{range.to, std::max<std::size_t>(fewer, 1)});
   }
-  thrown_in_ = nullptr;
+  failed_in_ = nullptr;
   Result<void> outcome = std::exchange(open_, nullptr)->end(Decision::commit, kLongest).get();
   if (outcome) {
     ++commits_;

@@ -18,8 +18,8 @@ namespace sluice {
 class ProcessLoop {
  public:
   ProcessLoop(TransactionWriter::Impl& writer, const ProcessOptions& options,
-              sluice_transactions::ProcessFunction function)
-      : writer_(writer), options_(options), function_(std::move(function)) {}
+              sluice_transactions::AnyProcessHandler function)
+      : writer_(writer), options_(options), handler_(std::move(function)) {}
 
   /// Returns when the poller is halted or has ended. Errors: those of the last commit.
   Result<void> run(Poller& poller);
@@ -38,10 +38,10 @@ class ProcessLoop {
 
   TransactionWriter::Impl& writer_;
   const ProcessOptions& options_;
-  sluice_transactions::ProcessFunction function_;
+  sluice_transactions::AnyProcessHandler handler_;
   std::shared_ptr<Transaction::Impl> open_;
   SteadyTime commit_at_{0};
-  const Inbox::Part* thrown_in_ = nullptr;  ///< the function has thrown at the last record of this partition
+  const Inbox::Part* failed_in_ = nullptr;  ///< the function has failed at the last record of this partition
   std::map<std::pair<std::string, std::int32_t>, Suspect> suspects_;
   LineBudget warnings_{10, std::chrono::seconds(10)};
   std::atomic<std::uint64_t> records_{0}, commits_{0}, aborts_{0};

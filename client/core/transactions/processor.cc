@@ -11,7 +11,7 @@
 namespace sluice {
 
 Pending<Processor> start_processor(const std::shared_ptr<Core>& core, ProcessOptions options,
-                                   sluice_transactions::ProcessFunction function, Millis timeout) {
+                                   sluice_transactions::AnyProcessHandler function, Millis timeout) {
   const auto refuse = [&](const char* why) {
     return core->refuse<Processor>(make_error(ErrorCode::invalid_argument, why));
   };
@@ -20,7 +20,7 @@ Pending<Processor> start_processor(const std::shared_ptr<Core>& core, ProcessOpt
   if (options.commit_every.count() < 0 || options.commit_every >= options.timeout)
     return refuse("`commit_every` has to be at least 0, and shorter than `timeout`");
   auto pending = core->pending<Processor>();
-  core->post([core, options = std::move(options), function = std::move(function), timeout,
+  core->post([core, options = std::move(options), function = std::move(function), mask = program_signal_mask(), timeout,
               done = pending.finisher()]() mutable {
     const std::string name =
         options.instance.empty() ? fmt::format("{:016x}", core->runtime->random().next()) : options.instance;
@@ -29,7 +29,8 @@ Pending<Processor> start_processor(const std::shared_ptr<Core>& core, ProcessOpt
         core,
         TransactionOptions{options.group + '.' + name, options.timeout, options.compression, options.create_topics},
         TransactionalId::WhenFenced::take_back);
-    std::make_shared<Processor::Impl>(std::move(writer), std::move(options), std::move(function))->start(timeout, done);
+    std::make_shared<Processor::Impl>(std::move(writer), std::move(options), std::move(function), mask)
+        ->start(timeout, done);
   });
   return pending;
 }
@@ -83,9 +84,10 @@ Result<void> Processor::Impl::start_thread(Subscriber subscriber) {
   }
   try {
     // The handle keeps the client's thread running for as long as this thread needs it.
-    LibraryThread([self = shared_from_this(), subscriber = std::move(subscriber)]() mutable {
-      self->run(std::exchange(subscriber, {}));
-    }).leave();
+    LibraryThread([self = shared_from_this(),
+                   subscriber = std::move(subscriber)]() mutable { self->run(std::exchange(subscriber, {})); },
+                  signal_mask_)
+        .leave();
     return {};
   } catch (const std::exception& error) {
     core_.post([self = shared_from_this()] { self->finish({}); });

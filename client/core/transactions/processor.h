@@ -6,6 +6,7 @@
 // Thread safety: every thread, except for the private functions. Owner: its thread, and Core until it is over.
 #pragma once
 
+#include <csignal>
 #include <thread>
 
 #include "client/core/transactions/process_loop.h"
@@ -13,7 +14,7 @@
 namespace sluice {
 
 Pending<Processor> start_processor(const std::shared_ptr<Core>& core, ProcessOptions options,
-                                   sluice_transactions::ProcessFunction function, Millis timeout);
+                                   sluice_transactions::AnyProcessHandler function, Millis timeout);
 std::vector<Pending<void>> close_processors(Core& core, Millis timeout);
 
 }  // namespace sluice
@@ -23,10 +24,12 @@ namespace sluice_transactions {
 struct Processor::Impl : std::enable_shared_from_this<Impl> {
   using Started = sluice::sluice_detail::Finisher<Processor>;
 
-  Impl(std::shared_ptr<TransactionWriter::Impl> writer, ProcessOptions options, ProcessFunction function)
+  Impl(std::shared_ptr<TransactionWriter::Impl> writer, ProcessOptions options, AnyProcessHandler function,
+       const sigset_t& signal_mask)
       : writer_(std::move(writer)),
         core_(*writer_->core),
         options_(std::move(options)),
+        signal_mask_(signal_mask),
         loop_(*writer_, options_, std::move(function)) {}
 
   /// On the loop's thread.
@@ -44,6 +47,7 @@ struct Processor::Impl : std::enable_shared_from_this<Impl> {
   const std::shared_ptr<TransactionWriter::Impl> writer_;
   sluice::Core& core_;
   const ProcessOptions options_;
+  const sigset_t signal_mask_;
   sluice::ProcessLoop loop_;
   std::shared_ptr<sluice::Subscriber::Impl> subscriber_;  ///< set before anybody knows the processor
   std::atomic<std::thread::id> thread_;

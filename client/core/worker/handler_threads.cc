@@ -6,7 +6,6 @@
 #include <exception>
 
 #include "client/core/errors.h"
-#include "client/core/library_thread.h"
 #include "client/core/workers.h"
 
 namespace sluice {
@@ -15,13 +14,15 @@ namespace {
 constexpr std::uint32_t kMostHandlerThreads = 1'024;
 thread_local const Job::Impl* handled_job = nullptr;
 
-void handle_jobs(JobDesk& desk, const sluice_work::JobHandler& handler) {
+void handle_jobs(JobDesk& desk, const sluice_work::AnyJobHandler& handler) {
   while (Result<Job> job = desk.next(kNoDeadline).get()) {
     // An exception destroys the handler's job before its text is known. This copy delays the retry until then.
     const std::shared_ptr<Job::Impl> kept = Job::Impl::of(*job);
     handled_job = kept.get();
     try {
-      handler(std::exchange(*job, {}));
+      const Result<void> outcome = handler.function(std::exchange(*job, {}));
+      if (handler.returns_outcome && !kept->has_outcome)
+        outcome ? Job(kept).done() : kept->fail(outcome.error().message);
     } catch (...) {
       kept->exception = exception_text();
     }
@@ -35,7 +36,7 @@ void handle_jobs(JobDesk& desk, const sluice_work::JobHandler& handler) {
 Result<void> HandlerThreads::provide(std::uint32_t threads) {
   try {
     for (; handler_ && started_ < std::min(threads, kMostHandlerThreads); ++started_)
-      LibraryThread([desk = desk_, handler = handler_] { handle_jobs(*desk, handler); }).leave();
+      LibraryThread([desk = desk_, handler = handler_] { handle_jobs(*desk, handler); }, signal_mask_).leave();
     return {};
   } catch (const std::exception& error) {
     end();

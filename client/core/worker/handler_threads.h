@@ -2,14 +2,15 @@
 // starts only when a job needs it. Thread safety: the loop's thread. Owner: Worker::Impl.
 #pragma once
 
+#include "client/core/library_thread.h"
 #include "client/core/worker/job_desk.h"
 
 namespace sluice {
 
 class HandlerThreads {
  public:
-  HandlerThreads(std::shared_ptr<JobDesk> desk, sluice_work::JobHandler handler)
-      : desk_(std::move(desk)), handler_(std::move(handler)) {}
+  HandlerThreads(std::shared_ptr<JobDesk> desk, sluice_work::AnyJobHandler handler, const sigset_t& signal_mask)
+      : desk_(std::move(desk)), handler_(std::move(handler)), signal_mask_(signal_mask) {}
 
   /// Starts threads until there are so many. After an error it starts no more. Errors: limit_reached.
   Result<void> provide(std::uint32_t threads);
@@ -18,7 +19,8 @@ class HandlerThreads {
 
  private:
   const std::shared_ptr<JobDesk> desk_;
-  sluice_work::JobHandler handler_;
+  sluice_work::AnyJobHandler handler_;
+  const sigset_t signal_mask_;
   std::uint32_t started_ = 0;
 };
 

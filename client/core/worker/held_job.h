@@ -25,6 +25,7 @@ struct JobVerdict {
   std::string reason = {};
   std::optional<Millis> after = {};
   sluice_work::Confirmation confirmed = {};
+  bool warns = false;  ///< the handler has failed, or the program has dropped the job
 };
 
 struct HeldJob {

@@ -33,9 +33,12 @@ void give_verdict(const std::shared_ptr<Job::Impl>& job, JobVerdict verdict) {
 }  // namespace
 
 Job::Impl::~Impl() {
-  if (has_outcome || desk->runtime().inherited()) return;
-  desk->settle(held, {OutcomeFrame::KIND_RETRY,
-                      exception.empty() ? "the worker dropped the job without an outcome" : kept_reason(exception)});
+  if (!has_outcome) fail(exception.empty() ? "the worker dropped the job without an outcome" : exception);
+}
+
+void Job::Impl::fail(std::string_view reason) {
+  if (has_outcome.exchange(true) || desk->runtime().inherited()) return;
+  desk->settle(held, {.kind = OutcomeFrame::KIND_RETRY, .reason = kept_reason(reason), .warns = true});
 }
 
 const Record& Job::record() const {

@@ -96,6 +96,8 @@ struct Job::Impl {
   Impl(const Impl&) = delete;
   Impl& operator=(const Impl&) = delete;
   static const std::shared_ptr<Impl>& of(const Job& job) { return job.impl_; }
+  /// Retries the job with a warning, unless it has an outcome.
+  void fail(std::string_view reason);
 
   const std::shared_ptr<sluice::JobDesk> desk;
   const sluice::HeldJobPtr held;

@@ -12,12 +12,12 @@ namespace {
 Error worker_closed() { return make_error(ErrorCode::closed, "the worker was closed"); }
 }  // namespace
 
-Worker::Impl::Impl(std::shared_ptr<Core> on, WorkOptions options, JobHandler handler)
+Worker::Impl::Impl(std::shared_ptr<Core> on, WorkOptions options, AnyJobHandler handler, const sigset_t& signal_mask)
     : core(std::move(on)),
       has_handler(static_cast<bool>(handler)),
       options_(std::move(options)),
       desk_(std::make_shared<JobDesk>(core->runtime, options_.parallel, has_handler, stepper())),
-      threads_(desk_, std::move(handler)),
+      threads_(desk_, std::move(handler), signal_mask),
       leases_(core->cluster, *desk_),
       topics_(*core, options_, *this),
       sessions_({*core, *desk_, leases_, topics_, *this, connected_}, options_) {}
@@ -122,6 +122,7 @@ void Worker::Impl::step() {
   const JobDesk::News news = desk_->look(now);
   for (const HeldJobPtr& job : news.decided) {
     job->settling = true;
+    if (job->verdict->warns) warn_of_failure(*job, now);
     if (!drop_if_orphan(*job)) sessions_.queue(job);
   }
   for (const HeldJobPtr& job : leases_.renewals(now)) sessions_.queue(job);
@@ -131,6 +132,17 @@ void Worker::Impl::step() {
   SteadyTime due = std::min({sessions_.step(news.places, now), leases_.due(), news.due, await_start(now)});
   if (news.stopped) due = std::min(due, wind_down(news, now));
   if (running_) step_at(due, now);
+}
+
+void Worker::Impl::warn_of_failure(const HeldJob& job, SteadyTime now) {
+  if (job.lost_at.load() == HeldJob::kLost) return;  // its outcome does not count
+  const auto left_out = failure_lines_.take(now);
+  if (!left_out) return;
+  core->cluster.log(
+      LogLevel::warn,
+      fmt::format("attempt {} of job {} in queue '{}' has failed: {}{}", job.attempt, job.id(), options_.queue,
+                  job.verdict->reason,
+                  *left_out == 0 ? "" : fmt::format(" ({} more have failed since the last such line)", *left_out)));
 }
 
 SteadyTime Worker::Impl::await_start(SteadyTime now) {

@@ -9,6 +9,7 @@
 
 #include "client/core/worker/handler_threads.h"
 #include "client/core/worker/worker_sessions.h"
+#include "protocol/base/line_budget.h"
 
 namespace sluice_work {
 
@@ -24,7 +25,7 @@ struct Worker::Impl final : std::enable_shared_from_this<Impl>,
     std::optional<sluice::Error> failure;
   };
 
-  Impl(std::shared_ptr<sluice::Core> on, WorkOptions options, JobHandler handler);
+  Impl(std::shared_ptr<sluice::Core> on, WorkOptions options, AnyJobHandler handler, const sigset_t& signal_mask);
   void start(sluice::Millis timeout, const Finisher<Worker>& started);
   /// The client ends now.
   void abandon();
@@ -54,6 +55,7 @@ struct Worker::Impl final : std::enable_shared_from_this<Impl>,
   /// Returns a function that takes a step, unless the worker has ended.
   std::function<void()> stepper();
   void step();
+  void warn_of_failure(const sluice::HeldJob& job, sluice::SteadyTime now);
   /// Returns whether the job's topic is gone. The job is lost then.
   bool drop_if_orphan(sluice::HeldJob& job);
   /// These return the time for the next step.
@@ -74,6 +76,7 @@ struct Worker::Impl final : std::enable_shared_from_this<Impl>,
   sluice::WorkerSessions sessions_;
 
   std::optional<Finisher<Worker>> started_;
+  sluice::LineBudget failure_lines_{10, std::chrono::seconds(1)};
   std::string refusal_;  ///< the last one of a session
   sluice::SteadyTime start_by_{0}, grace_ends_ = sluice::kNoDeadline, end_by_ = sluice::kNoDeadline;
   sluice::Clock::TimerId timer_ = 0;

@@ -23,7 +23,7 @@ std::vector<std::shared_ptr<Worker::Impl>> workers_of(Core& core) {
 
 }  // namespace
 
-Pending<Worker> start_worker(const std::shared_ptr<Core>& core, WorkOptions options, sluice_work::JobHandler handler,
+Pending<Worker> start_worker(const std::shared_ptr<Core>& core, WorkOptions options, sluice_work::AnyJobHandler handler,
                              Millis timeout) {
   if (core->runtime->inherited()) return core->pending<Worker>();
   const auto refuse = [&](std::string why) {
@@ -43,10 +43,10 @@ Pending<Worker> start_worker(const std::shared_ptr<Core>& core, WorkOptions opti
   pending.when_unwanted([](Result<Worker> worker, bool cancelled) {
     if (cancelled) worker->close().forget();
   });
-  core->post(
-      [core, options = std::move(options), handler = std::move(handler), timeout, done = pending.finisher()]() mutable {
-        std::make_shared<Worker::Impl>(core, std::move(options), std::move(handler))->start(timeout, done);
-      });
+  core->post([core, options = std::move(options), handler = std::move(handler), mask = program_signal_mask(), timeout,
+              done = pending.finisher()]() mutable {
+    std::make_shared<Worker::Impl>(core, std::move(options), std::move(handler), mask)->start(timeout, done);
+  });
   return pending;
 }
 
@@ -83,7 +83,8 @@ Pending<Job> Worker::next(Millis timeout) const {
   if (impl_->has_handler)
     return core.refuse<Job>(
         make_error(ErrorCode::invalid_argument, "this worker gives its jobs to its handler, and none to next()"));
-  return impl_->desk().next(timeout == Millis(0) ? kNoDeadline : core.runtime->any_steady() + core.limit(timeout));
+  return impl_->desk().next(
+      timeout == Millis(0) || timeout == kForever ? kNoDeadline : core.runtime->any_steady() + core.limit(timeout));
 }
 
 void Worker::set_parallel(std::uint32_t parallel) const {

@@ -7,7 +7,7 @@
 
 namespace sluice {
 
-Pending<Worker> start_worker(const std::shared_ptr<Core>& core, WorkOptions options, sluice_work::JobHandler handler,
+Pending<Worker> start_worker(const std::shared_ptr<Core>& core, WorkOptions options, sluice_work::AnyJobHandler handler,
                              Millis timeout);
 void stop_workers(Core& core);
 /// The calls complete within `timeout`.

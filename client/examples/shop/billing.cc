@@ -2,10 +2,8 @@
 //
 // One transaction holds the invoice, both entries of the ledger, and the position in `shop.orders`.
 // So the program may be killed at any moment, and the ledger still adds up to 0.
-#include <sluice/config.h>
-#include <sluice/transactions.h>
+#include <sluice/sluice.h>
 
-#include <cstdlib>
 #include <iostream>
 #include <nlohmann/json.hpp>
 
@@ -55,7 +53,7 @@ void bill(const sluice::Config& config, const shop::RecordSpan& span, const slui
 }
 
 int fail(const sluice::Error& error) {
-  std::cerr << error.text() << '\n';
+  std::cerr << error << '\n';
   return 1;
 }
 
@@ -65,8 +63,7 @@ int main() try {
   const auto provider = shop::make_tracer_provider();  // its destructor sends the last spans
   const auto tracer = provider->GetTracer("billing");
 
-  const char* const broker = std::getenv("SLUICE_BROKER");
-  auto client = sluice::Client::connect({.brokers = {broker ? broker : "127.0.0.1:4150"}, .name = "billing"}).get();
+  auto client = sluice::Client::connect({.brokers = sluice::Client::default_brokers(), .name = "billing"}).get();
   if (!client) return fail(client.error());
   const auto config = client->config("billing", {.keep_last_good = true}).get();
   if (!config) return fail(config.error());

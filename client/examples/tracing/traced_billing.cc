@@ -13,7 +13,7 @@
 #include <opentelemetry/sdk/trace/tracer_provider_factory.h>
 #include <opentelemetry/trace/context.h>
 #include <opentelemetry/trace/propagation/http_trace_context.h>
-#include <sluice/worker.h>
+#include <sluice/sluice.h>
 
 #include <array>
 #include <cstdio>
@@ -153,16 +153,16 @@ int main(int argc, char** argv) {
   const auto provider = make_provider();  // its destructor sends the last spans
   const auto tracer = provider->GetTracer("billing");
 
-  auto client = sluice::Client::connect({.brokers = {argc > 1 ? argv[1] : "127.0.0.1:4150"}}).get();
-  if (!client) return std::cerr << client.error().text() << '\n', 1;
+  auto client = (argc > 1 ? sluice::Client::connect({.brokers = {argv[1]}}) : sluice::Client::connect()).get();
+  if (!client) return std::cerr << client.error() << '\n', 1;
   client->stop_on_signals().value();
   const auto producer = client->producer();
 
   auto prices = client->serve({.subject = "price"}, [&](sluice::Invocation one) { answer_price(*tracer, one); }).get();
-  if (!prices) return std::cerr << prices.error().text() << '\n', 1;
+  if (!prices) return std::cerr << prices.error() << '\n', 1;
   const auto handler = [&](sluice::Job job) { bill(*client, producer, *tracer, job); };
   auto worker = client->work({.topics = {"orders.paid"}, .queue = "billing", .parallel = 8}, handler).get();
-  if (!worker) return std::cerr << worker.error().text() << '\n', 1;
-  if (const auto failure = worker->wait()) return std::cerr << failure->text() << '\n', 1;
+  if (!worker) return std::cerr << worker.error() << '\n', 1;
+  if (const auto ended = client->run(); !ended) return std::cerr << ended.error() << '\n', 1;
   return 0;
 }

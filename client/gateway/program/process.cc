@@ -132,9 +132,10 @@ void Process::connect(Client& into, const std::string& job) {
     if (level != LogLevel::debug && line.find(" of the mesh") != std::string_view::npos) return log_warn("{}", line);
     log_debug("{}: {}", job, line);
   };
-  Client::connect(std::move(options)).then([loop = loop_, on_outcome](Result<Client> made) {
-    loop->post([on_outcome, made = std::move(made)] { on_outcome(made); });
-  });
+  sluice_detail::connect(std::move(options), sluice_detail::BrokersAre::chosen)
+      .then([loop = loop_, on_outcome](Result<Client> made) {
+        loop->post([on_outcome, made = std::move(made)] { on_outcome(made); });
+      });
 }
 
 void Process::on_connected() {

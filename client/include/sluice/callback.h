@@ -41,6 +41,18 @@ class SharedFunction {
  private:
   Counted* counted_ = nullptr;
 };
+
+/// Checks function pointers, and wrappers of functions such as std::function.
+template <class F>
+bool is_no_function(const F& callable) {
+  if constexpr (std::is_pointer_v<F> || requires {
+                  callable.operator bool();
+                  callable == nullptr;
+                })
+    return callable == nullptr;
+  else
+    return false;
+}
 }  // namespace sluice_detail
 
 template <class Signature>
@@ -55,7 +67,9 @@ class Callback<R(Args...)> {
   Callback(std::nullptr_t) {}
   template <class F, class = std::enable_if_t<!std::is_same_v<std::decay_t<F>, Callback> &&
                                               std::is_invocable_r_v<R, std::decay_t<F>&, Args...>>>
-  Callback(F&& callable) : held_(is_empty(callable) ? nullptr : new Held<std::decay_t<F>>(std::forward<F>(callable))) {}
+  Callback(F&& callable)
+      : held_(sluice_detail::is_no_function(callable) ? nullptr
+                                                      : new Held<std::decay_t<F>>(std::forward<F>(callable))) {}
 
   explicit operator bool() const { return held_.get() != nullptr; }
   friend bool operator==(const Callback& callback, std::nullptr_t) { return !callback; }
@@ -76,17 +90,6 @@ class Callback<R(Args...)> {
     R call(Args... args) override { return function(std::forward<Args>(args)...); }
     F function;
   };
-  /// Checks function pointers, and wrappers of functions such as std::function.
-  template <class F>
-  static bool is_empty(const F& callable) {
-    if constexpr (std::is_pointer_v<F> || requires {
-                    callable.operator bool();
-                    callable == nullptr;
-                  })
-      return callable == nullptr;
-    else
-      return false;
-  }
 
   sluice_detail::SharedFunction held_;
 };

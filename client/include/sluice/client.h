@@ -1,7 +1,7 @@
 // A client: connections to the nodes of one cluster, and its own thread.
 //
-//   auto client = sluice::Client::connect({.brokers = {"127.0.0.1:4150"}}).get();
-//   if (!client) return std::cerr << client.error().text() << '\n', 1;
+//   auto client = sluice::Client::connect().get();
+//   if (!client) return std::cerr << client.error() << '\n', 1;
 //   auto producer = client->producer();
 //   auto sent = producer.publish("orders", {.key = "17", .value = "created"}).get();
 //
@@ -38,6 +38,8 @@ struct ClientOptions {
   ///  - A connection line, as `sluice auth user add` prints it: `sluice://USER:SECRET@HOST:PORT?ca=sha256:HASH`.
   ///  - file:PATH, for a file that contains such a line. It is read again at each connect.
   ///  - The path of a broker's admin socket or data directory, as the only entry.
+  ///
+  /// The default ignores SLUICE_BROKER, with a warning. Client::default_brokers() follows that variable.
   std::vector<std::string> brokers = {"127.0.0.1:4150"};
   std::string name = "libsluice";                    ///< for the broker's logs
   std::chrono::milliseconds timeout{30'000};         ///< the default of every call
@@ -65,6 +67,13 @@ struct ClientStatistics {
   std::uint32_t connections = 0;
 };
 
+class Client;
+namespace sluice_detail {
+/// Sluice's own programs have `chosen` between their flags and SLUICE_BROKER, so they need no warning about it.
+enum class BrokersAre : std::uint8_t { perhaps_default, chosen };
+Pending<Client> connect(ClientOptions options, BrokersAre brokers_are, StandardLibrary programs = {});
+}  // namespace sluice_detail
+
 /// Connections to the nodes of one cluster. All other objects of the library come from a client. Copies are
 /// handles of one client. When the last one is destroyed, the client closes, as with close(). A copy in a callback
 /// also counts, and would keep the client open for ever. So let callbacks hold a producer, or call close().
@@ -81,7 +90,14 @@ class Client {
   /// name, and a slow broker does not delay the next one. Errors: not_connected (within `timeout`),
   /// invalid_argument, unsupported_version, limit_reached (the process has no descriptor, thread or memory left),
   /// unauthenticated (at once: the broker refuses the login, or the client refuses the broker's certificate).
-  static Pending<Client> connect(ClientOptions options) { return connect_with(std::move(options), {}); }
+  static Pending<Client> connect(ClientOptions options) {
+    return sluice_detail::connect(std::move(options), sluice_detail::BrokersAre::perhaps_default);
+  }
+  /// The same, with default_brokers() and no other options.
+  static Pending<Client> connect() { return connect({.brokers = default_brokers()}); }
+  /// Returns the address or connection string in the variable SLUICE_BROKER, or else 127.0.0.1:4150.
+  /// Under `sluice sandbox` it returns no broker if that variable is missing.
+  static std::vector<std::string> default_brokers();
 
   /// Returns the interface for topics, offsets and nodes.
   Admin admin() const;
@@ -91,30 +107,45 @@ class Client {
   /// Subscribes to topics. The call completes when the node has accepted the
   /// subscription. Errors: unknown_topic, invalid_argument, limit_reached.
   Pending<Subscriber> subscribe(SubscribeOptions options, std::chrono::milliseconds timeout = {}) const;
+  /// The same, with a `handler(const Record&)` that runs on a worker thread, and may block. The record is finished when
+  /// the handler returns. After an Error or an exception it comes again, with a growing pause of up to 2 seconds, and
+  /// its partition waits. The subscription continues without a handle, until it or the client is closed.
+  template <class F>
+    requires(!std::is_convertible_v<F, std::chrono::milliseconds>)
+  Pending<Subscriber> subscribe(SubscribeOptions options, F handler, std::chrono::milliseconds timeout = {}) const {
+    return subscribe_with(std::move(options), std::move(handler), timeout);
+  }
   /// Takes a transactional id (sluice/transactions.h). That fences its earlier writer, and aborts that one's open
   /// transaction. Errors: invalid_argument, invalid_transaction_timeout, unauthorized, timed_out, unsupported (by a
   /// node of an earlier release, or before the cluster's upgrade is finished).
   Pending<sluice_transactions::TransactionWriter> transactions(sluice_transactions::TransactionOptions options,
                                                                std::chrono::milliseconds timeout = {}) const;
-  /// Calls `function` for each record, on a thread of its own. Its output and the group's positions are committed
-  /// together. After an exception or an abort the records come again, so the function may run twice for a record.
+  /// Calls `handler(const Record&, Transaction&)` for each record, on a thread of its own. Both arguments are valid until
+  /// it returns. Its output and the group's positions are committed together. After an Error, an exception or an abort
+  /// the records come again, so the handler may run twice for a record.
   /// The call completes when the group has its new member. Errors: those of transactions() and subscribe().
   Pending<sluice_transactions::Processor> process(sluice_transactions::ProcessOptions options,
-                                                  sluice_transactions::ProcessFunction function,
+                                                  sluice_transactions::AnyProcessHandler handler,
                                                   std::chrono::milliseconds timeout = {}) const;
-  /// Works on the jobs of a queue (sluice/worker.h), which the first worker creates. `handler` gets each job on one of the
-  /// worker's own threads. Without a handler there are no threads, and Worker::next() returns the jobs.
+  /// Works on the jobs of a queue (sluice/worker.h), which the first worker creates. Up to `parallel` threads, and at most
+  /// 1,024, call `handler(const Job&)`, which may block. If it has given the job no outcome, its Result<void> decides:
+  /// `{}` is done(), and an Error or an exception is retry(). A handler that returns nothing must give the outcome itself.
+  /// It may take the Job by value, and do that later. Without a handler, Worker::next() returns the jobs.
   /// Errors: invalid_argument, unknown_topic, not_found (without `create`), name_taken, limit_reached, unauthorized,
   /// timed_out, unsupported (as for transactions()).
-  Pending<sluice_work::Worker> work(sluice_work::WorkOptions options, sluice_work::JobHandler handler = {},
+  Pending<sluice_work::Worker> work(sluice_work::WorkOptions options, sluice_work::AnyJobHandler handler = {},
                                     std::chrono::milliseconds timeout = {}) const;
   /// Sends a request to a service. After a lost connection the request waits for
   /// services that may also be reconnecting, for up to `reconnect_most`. Errors:
   /// no_responders, responders_busy, responder_gone, timed_out, service_error.
   Pending<Reply> request(Request request, std::chrono::milliseconds timeout = {}) const;
-  /// Answers requests on a subject, which other responders may serve too. The call completes
-  /// when the node has accepted the service. Errors: invalid_argument, limit_reached.
-  Pending<Responder> serve(ServeOptions options, Handler handler, std::chrono::milliseconds timeout = {}) const;
+  /// Answers requests on a subject, which other responders may serve too. `handler(const Invocation&)` runs on the
+  /// library's thread, unless the service has workers. It may take the Invocation by value, and answer later.
+  /// If the Invocation ends without an answer, the handler's Result<void> is the answer: an empty reply, or the Error
+  /// with its `service_code`, which is 500 by default.
+  /// The call completes when the node has accepted the service. Errors: invalid_argument, limit_reached.
+  Pending<Responder> serve(ServeOptions options, sluice_detail::AnyRequestHandler handler,
+                           std::chrono::milliseconds timeout = {}) const;
   /// Reads the configuration of a service (sluice/config.h), and follows it over lost connections. An empty name means
   /// the settings that all services have. The call completes when the settings are there.
   /// Errors: invalid_argument, limit_reached, unsupported (by a node of an earlier release).
@@ -187,7 +218,8 @@ class Client {
   explicit Client(std::shared_ptr<Impl> impl) : impl_(std::move(impl)) {}
 
  private:
-  static Pending<Client> connect_with(ClientOptions options, sluice_detail::StandardLibrary programs);
+  Pending<Subscriber> subscribe_with(SubscribeOptions options, sluice_detail::AnyRecordHandler handler,
+                                     std::chrono::milliseconds timeout) const;
 
   std::shared_ptr<Impl> impl_;
 };

@@ -1,7 +1,7 @@
 // The configuration of a service. The broker keeps it, and the library follows its changes.
 //
 //   auto config = client.config("orders").get();
-//   config->watch("db.pool", [](const sluice::ConfigChange& change) { resize(change.after); });
+//   config->follow("db.pool", [](const sluice::ConfigChange& change) { resize(change.after); });
 //   auto pool = config->get<int>("db.pool", 16);
 //
 // A setting can have a value in four layers. The later one wins:

@@ -53,7 +53,7 @@ struct ConfigKeys {
 struct ConfigWrite {
   std::string key = {};
   std::optional<std::string> value = {};  ///< none = remove the key
-  /// The write fails unless the key has this revision. 0 = the key must not exist; none = any revision.
+  /// The write fails unless the key has this revision. Config::kAbsent = it must not exist; none = any revision.
   std::optional<std::uint64_t> expected_revision = {};
   std::uint64_t flags = 0;
 };
@@ -102,11 +102,15 @@ Result<std::string> config_layer(std::string_view service, std::string_view prof
 /// starts after that, but one may still be running: wait for close() before destroying what a callback uses.
 class Config {
  public:
+  /// The revision of a key that does not exist, for ConfigWrite::expected_revision.
+  static constexpr std::uint64_t kAbsent = 0;
+
   /// An empty handle: get() fails with invalid_argument. Client::config() makes usable ones.
   Config() = default;
 
-  /// Returns a setting as a std::string, a bool, or a number of any type. A bool is true, false, yes, no, on, off, 1 or
-  /// 0. Spaces around a bool or a number are ignored. Errors: not_found, decode_failed.
+  /// Returns a setting as a std::string, a bool, a number or a std::chrono::duration. A bool is true, false, yes, no, on,
+  /// off, 1 or 0. A duration needs a unit, as in `250ms` or `1h30m`, and must fit its type without rounding.
+  /// Only a string keeps the spaces around its value. Errors: not_found, decode_failed.
   template <class T = std::string>
   Result<T> get(std::string_view name) const {
     const std::optional<ConfigEntry> entry = find_as<T>(name);
@@ -136,6 +140,8 @@ class Config {
   /// Calls `changed` on the library's thread whenever the value of a setting has changed. An empty name means all
   /// settings. Changes in quick succession may be reported as one. Call this before get(), so that none is missed.
   void watch(std::string name, Callback<void(const ConfigChange&)> changed) const;
+  /// Like watch(), but first calls `changed` for each present value, as the watch() of KeyValue and Service does.
+  void follow(std::string name, Callback<void(const ConfigChange&)> changed) const;
 
   /// The broker's revision when the settings last changed, or were read.
   std::uint64_t revision() const;
@@ -168,6 +174,7 @@ class Config {
   static Error undecodable(const ConfigEntry& entry, std::string_view wanted);
   static std::string_view trimmed(std::string_view text);
   static Result<bool> to_bool(const ConfigEntry& entry);
+  static std::int64_t to_ms(const ConfigEntry& entry);  ///< -1: it is no duration
 
   template <class T>
   static Result<T> convert(const ConfigEntry& entry) {
@@ -175,8 +182,17 @@ class Config {
       return entry.value;
     } else if constexpr (std::is_same_v<T, bool>) {
       return to_bool(entry);
+    } else if constexpr (requires { typename T::period; }) {
+      const std::int64_t ms = to_ms(entry);
+      if (ms < 0) return undecodable(entry, "a duration with a unit, such as 30s");
+      const std::chrono::duration<long double, typename T::period> exact = std::chrono::milliseconds(ms);
+      if (exact <= T::max())
+        if (const T time = std::chrono::duration_cast<T>(exact);
+            time == exact || std::is_floating_point_v<typename T::rep>)
+          return time;
+      return undecodable(entry, "a duration that fits its type without rounding");
     } else {
-      static_assert(std::is_arithmetic_v<T>, "a setting is read as a std::string, a bool or a number");
+      static_assert(std::is_arithmetic_v<T>, "a setting is read as a std::string, a bool, a number or a duration");
       std::string_view text = trimmed(entry.value);
       if (text.starts_with('+') && !text.starts_with("+-")) text.remove_prefix(1);
       T number{};

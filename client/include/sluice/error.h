@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <iosfwd>
 #include <memory>
 #include <new>
 #include <optional>
@@ -107,6 +108,7 @@ enum class ErrorCause : std::uint32_t {
   bad_certificate = 5,    ///< the server's certificate has expired, has another name, or is not valid otherwise
   unknown_ca = 6,         ///< the server's certificate is from no trusted CA
   other_ca = 7,           ///< the server's certificate is not from the CA with the given hash
+  unknown_partition = 8,  ///< the topic has no such partition, or the subscriber does not read it
   // No broker sends the following ones.
   slow_handshake = 1000,    ///< the broker accepts connections, and has not finished the TLS handshake
   open_transaction = 1001,  ///< a transaction may hold back the records that the call waits for
@@ -149,10 +151,15 @@ struct Error {
   /// Any other error stays as it is.
   Error with_grant(std::string_view flags) const;
 
-  /// Advice in a few words: the next thing to do.
+  /// Advice in a few words: the next thing to do. It is empty if the message has the remedy.
   std::string_view advice() const;
   /// The complete text for people: `message (name): advice`.
   std::string text() const;
+  /// Writes text(). It is a template, so that a program's own operator wins.
+  template <class Traits>
+  friend std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out, const Error& error) {
+    return out << error.text();
+  }
 };
 
 namespace sluice_detail {

@@ -8,6 +8,7 @@
 #include <sluice/record.h>
 
 #include <chrono>
+#include <concepts>
 #include <cstddef>
 
 namespace sluice {
@@ -104,6 +105,16 @@ class Producer {
   /// The same, but calls `done` with the outcome on the library's
   /// thread, even if the producer cannot accept the message.
   void publish(std::string_view topic, const Message& message, Callback<void(Result<Published>)> done) const;
+  /// send() for a message that has only a value.
+  template <std::convertible_to<std::string_view> Value>
+  Result<void> send(std::string_view topic, const Value& value, std::uint64_t tag = 0) const {
+    return send(topic, Message{.value = std::string_view(value)}, tag);
+  }
+  /// publish() for a message that has only a value.
+  template <std::convertible_to<std::string_view> Value>
+  Pending<Published> publish(std::string_view topic, const Value& value) const {
+    return publish(topic, Message{.value = std::string_view(value)});
+  }
   /// Publishes the message only if its key has no record at or after the offset `unchanged_since`. Pass how far you have
   /// read the key's partition. A conflict can be false, so read on to the end, and try again. It needs Acks::all and a
   /// topic on disk. Errors: conflict, offset_out_of_range, unsupported (an old broker), and those of publish().

@@ -42,7 +42,8 @@ class HeaderList : public std::span<const Header> {
 inline constexpr std::string_view kTraceparent = "traceparent";
 
 /// A message to publish. The call copies all data that the views refer to. Name
-/// the fields, as in `{.value = "created"}`, since the first one is the key.
+/// the fields, as in `{.value = "created"}`, since the first one is the key. Write it into the call, because a
+/// variable would outlive its temporary strings. OwnedMessage (sluice/owned_message.h) is safe in a variable.
 struct Message {
   std::optional<std::string_view> key = {};
   std::optional<std::string_view> value = {};

@@ -2,6 +2,7 @@
 // disk. Client::request() sends them, and Client::serve() answers them.
 #pragma once
 
+#include <sluice/handler.h>
 #include <sluice/pending.h>
 #include <sluice/record.h>
 
@@ -75,8 +76,12 @@ struct ServeOptions {
   Callback<void(Callback<void()>)> executor = {};
 };
 
-/// Answers a request. It is called on the library's thread, unless the service has workers.
+/// A type for variables that hold a handler of Client::serve().
 using Handler = std::function<void(Invocation)>;
+
+namespace sluice_detail {
+using AnyRequestHandler = AnyHandler<HandlerOf::serve, Invocation>;
+}
 
 /// A service. It continues after a lost connection. Copies are handles of one service. If there are none, the service
 /// continues until the client closes. The client then waits until the service has answered the requests that it has.

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <sluice/batch.h>
+#include <sluice/handler.h>
 #include <sluice/pending.h>
 #include <sluice/record.h>
 
@@ -60,7 +61,8 @@ struct SubscribeOptions {
   std::vector<PartitionStart> partitions = {};
   /// Where reading begins in all other partitions, and if a position in `partitions` or seek() lies beyond the end.
   /// Partitions that join later begin at their start, also in a group.
-  Position from = Position::end();
+  /// The default is the end. A new group warns if that default skips records, and Position::end() does not warn.
+  Position from = {Position::At::end, -1};
   /// Shares records with the other subscribers that have this group name and the same topics. Each
   /// record goes to one of them, at most once. If a member leaves or loses its connection, records that
   /// poll() had not returned go to the others. After the last member lost its connection, the node
@@ -92,8 +94,7 @@ struct SubscribeOptions {
   Callback<void(const SubscriptionNotice&)> on_notice = {};
   /// Gets the batches, on the library's thread unless there are `workers`. poll() is then not used.
   Callback<void(Batch)> on_batch = {};
-  /// Gets one record at a time, on a worker thread, and may block. The record is finished when the function returns `{}`.
-  /// After an Error or an exception it comes again, with a growing pause of up to 2 seconds. Its partition waits.
+  /// The same as the handler of Client::subscribe(), but it has to return a Result.
   Callback<Result<void>(const Record&)> on_record = {};
   /// The number of threads for `on_record` or `on_batch`, at most 1,024. One thread at a time works on a partition, except
   /// in a queue group. 0: one thread for `on_record`, and the library's thread for `on_batch`.
@@ -108,6 +109,10 @@ struct SubscribeOptions {
   /// Not in a consumer group or a queue group.
   bool empty_batches = false;
 };
+
+namespace sluice_detail {
+using AnyRecordHandler = AnyHandler<HandlerOf::subscribe, const Record&>;
+}
 
 /// The progress of reading a partition.
 struct PartitionPosition {

@@ -97,8 +97,11 @@ struct ProcessOptions {
   sluice::Callback<void(const sluice::SubscriptionNotice&)> on_notice = {};  ///< as in SubscribeOptions
 };
 
-/// The function of Client::process(). Both arguments are valid until it returns.
+/// A type for variables that hold a handler of Client::process().
 using ProcessFunction = sluice::Callback<void(const sluice::Record&, Transaction&)>;
+/// Any handler of Client::process().
+using AnyProcessHandler =
+    sluice::sluice_detail::AnyHandler<sluice::sluice_detail::HandlerOf::process, const sluice::Record&, Transaction&>;
 
 /// Counters since the processor began.
 struct ProcessorStatistics {

@@ -1,11 +1,9 @@
 // Work queues: each record is a job, which is done, retried later, or at last set aside as dead.
 //
-//   auto worker = client.work({.topics = {"mail"}, .queue = "mailer", .parallel = 8}, [](sluice::Job job) {
-//     const auto error = send_mail(job.record().value.value_or(""));
-//     if (error) job.retry(*error);
-//     else job.done();
+//   auto worker = client.work({.topics = {"mail"}, .queue = "mailer", .parallel = 8}, [](const sluice::Job& job) {
+//     return send_mail(job.record().value.value_or(""));  // a Result<void>: an error retries the job
 //   }).get();
-//   worker->wait();
+//   auto ended = client.run();
 #pragma once
 
 #include <sluice/client.h>

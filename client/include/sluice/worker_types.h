@@ -1,6 +1,7 @@
 // The classes behind sluice/worker.h. They have a namespace of their own, because many programs have a `Job` or a `Worker`.
 #pragma once
 
+#include <sluice/handler.h>
 #include <sluice/pending.h>
 #include <sluice/record.h>
 
@@ -32,7 +33,7 @@ struct WorkOptions {
 using Confirmation = sluice::Callback<void(sluice::Result<void>)>;
 
 /// A record that this worker holds under a lease. The library renews the lease until the job has an outcome. The first
-/// outcome counts, and none of them waits. A job that is destroyed without one is retried.
+/// outcome counts, and none of them waits. A job that is destroyed without one is retried, with a warning.
 /// Any thread may call any function.
 class Job {
  public:
@@ -77,9 +78,10 @@ class Job {
   std::shared_ptr<Impl> impl_;
 };
 
-/// The handler of Client::work(). Up to `parallel` threads call it at once, and at most 1,024. It may block, and it may
-/// move the job elsewhere. If it throws, the job is retried with the exception's text as the reason.
+/// A type for variables that hold a handler of Client::work().
 using JobHandler = sluice::Callback<void(Job)>;
+/// Any handler of Client::work().
+using AnyJobHandler = sluice::sluice_detail::AnyHandler<sluice::sluice_detail::HandlerOf::work, Job>;
 
 /// Counters since the worker began. `held` is a present value.
 struct WorkerStatistics {

@@ -5,6 +5,9 @@ target_compile_options(users_test PRIVATE -Werror)
 file(GLOB programs CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
 foreach(compiler g++-12 clang++-19)
   find_program(USERS_${compiler} ${compiler} REQUIRED)
+  add_test(NAME wrong_handlers_${compiler}
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/wrong_handlers.py ${USERS_${compiler}} ${CMAKE_SOURCE_DIR}/client/include)
+  set_tests_properties(wrong_handlers_${compiler} PROPERTIES LABELS rest)
   if(USERS_${compiler} STREQUAL CMAKE_CXX_COMPILER)
     continue()  # it compiles users_test
   endif()

@@ -29,6 +29,24 @@ TEST_F(ClientOutages, ASlowLookUpOnlyDelaysTheConnection) {
   EXPECT_TRUE(outcome_of(process.client.admin().list_topics({}, 11s)));
 }
 
+TEST_F(ClientOutages, OnlyARegistrationThatIsDroppedAtOnceWarns) {
+  add_nodes(1);
+  const auto lines = std::make_shared<std::string>();
+  const auto log = [lines](LogLevel level, std::string_view line) { *lines += level >= LogLevel::warn ? line : ""; };
+  const Client& client =
+      processes_.emplace_back(scheduler_, network_, 9, ClientOptions{.brokers = {"machine-1:4150"}, .log = log}).client;
+  {
+    const Registration kept = *outcome_of(client.register_service({.name = "kept"}));
+    ASSERT_TRUE(outcome_of(outcome_of(client.register_service({.name = "closed"}))->close()));
+    run_for(2s);
+  }
+  run_for(1s);
+  EXPECT_EQ(*lines, "");
+  ASSERT_TRUE(outcome_of(client.register_service({.name = "dropped"})));
+  run_for(1s);
+  EXPECT_NE(lines->find("its Registration was destroyed"), std::string::npos);
+}
+
 TEST_F(ClientOutages, AClosingMemberGivesItsClaimBackAfterTwoChangesOfLeader) {
   settings_.cluster_hand_back_ms = 10'000;  // only the test moves the leader
   grow_to(3);

@@ -1,0 +1,73 @@
+// The one form of all handlers: those of Client::subscribe(), work(), process() and serve().
+//
+// A handler is any function object, also one that can't be copied. It may return Result<void> as its outcome: `{}` if
+// it has done its work, or an Error. Or it returns nothing. Each call says what follows from that.
+#pragma once
+
+#include <sluice/callback.h>
+#include <sluice/error.h>
+
+#include <type_traits>
+#include <utility>
+
+namespace sluice::sluice_detail {
+
+enum class HandlerOf : std::uint8_t { subscribe, work, process, serve };
+
+/// Holds a handler, or none. It takes any argument, so that a wrong one gets a single line from the compiler.
+template <HandlerOf call, class... Args>
+struct AnyHandler {
+  AnyHandler() = default;
+  AnyHandler(std::nullptr_t) {}
+  template <class F>
+  AnyHandler(F handler) {
+    if constexpr (std::is_invocable_v<F&, Args...>)
+      hold<F, Args&&...>(handler);
+    else if constexpr (std::is_invocable_v<F&, Args&...>)
+      hold<F, Args&...>(handler);
+    else
+      require<F, false>();
+  }
+  explicit operator bool() const { return static_cast<bool>(function); }
+
+  Callback<Result<void>(Args...)> function;
+  bool returns_outcome = false;
+
+ private:
+  template <class F, class... Passed>
+  void hold(F& handler) {
+    using Returned = std::invoke_result_t<F&, Passed...>;
+    constexpr bool kIsOutcome = std::is_convertible_v<Returned, Result<void>>;
+    require<F, kIsOutcome || std::is_void_v<Returned> || call == HandlerOf::serve>();  // serve() ignores other values
+    if (is_no_function(handler)) return;
+    returns_outcome = kIsOutcome;
+    function = [held = std::move(handler)](Args&&... args) mutable -> Result<void> {
+      if constexpr (kIsOutcome) {
+        return held(static_cast<Passed>(args)...);
+      } else {
+        static_cast<void>(held(static_cast<Passed>(args)...));
+        return {};
+      }
+    };
+  }
+  template <class F, bool fits>
+  static void require() {
+    if constexpr (call == HandlerOf::subscribe)
+      static_assert(
+          fits,
+          "the handler of subscribe() takes (const sluice::Record&), and returns sluice::Result<void> or nothing");
+    else if constexpr (call == HandlerOf::work)
+      static_assert(fits,
+                    "the handler of work() takes (const sluice::Job&), and returns sluice::Result<void> or nothing");
+    else if constexpr (call == HandlerOf::process)
+      static_assert(fits,
+                    "the handler of process() takes (const sluice::Record&, sluice::Transaction&), and returns "
+                    "sluice::Result<void> or nothing");
+    else
+      static_assert(
+          fits,
+          "the handler of serve() takes (const sluice::Invocation&), and returns sluice::Result<void> or nothing");
+  }
+};
+
+}  // namespace sluice::sluice_detail
