@@ -7,6 +7,7 @@ import os
 import subprocess
 import sys
 
+import bench_sdk_release
 import bench_servers as servers
 from bench_figures import Figure, Table
 
@@ -61,5 +62,5 @@ def run(options):
         f"librdkafka {version} over Kafka's protocol, libsluice over the native one, each on one core, the broker on another. Batches of up to "
         f"{BATCH_KIB} KiB, linger {LINGER_MS} ms on both sides ({batches['bench_sdk_rdkafka']} batches and {batches['bench_sdk']}); all else default, "
         "but for librdkafka's check.crcs. Sequence verified by both, the same way.",
-    ], [produce, consume, *by_record.values()],
+    ], [produce, consume, *by_record.values(), *([] if options.against else bench_sdk_release.compare(options, client))],
         ["librdkafka looks for work in a loop while as many requests are under way as may be: the slower the broker, the more CPU."])
