@@ -131,11 +131,15 @@ void Registration::Impl::tell_closers() {
 
 void Registration::Impl::let_go() {
   constexpr std::chrono::seconds kAtOnce{1};
-  if (!muted.exchange(true) && core->runtime->any_steady() - handed_at < kAtOnce)
-    core->log(LogLevel::warn, fmt::format("the instance '{}' ends just after its start, because its Registration was "
-                                          "destroyed; keep it in a variable, or call close() if that is intended",
-                                          id));
-  core->post([self = shared_from_this()] { self->close(self->core->deadline({}), [](const Result<void>&) {}); });
+  const bool is_suspicious = !muted.exchange(true) && core->runtime->any_steady() - handed_at < kAtOnce;
+  core->post([this, self = shared_from_this(), is_suspicious] {
+    if (is_suspicious && !ended_)
+      core->cluster.log(LogLevel::warn,
+                        fmt::format("the instance '{}' ends just after its start, because its Registration was "
+                                    "destroyed; keep it in a variable, or call close() if that is intended",
+                                    id));
+    close(core->deadline({}), [](const Result<void>&) {});
+  });
 }
 
 // ---- The connection ----

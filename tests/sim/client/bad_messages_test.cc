@@ -20,7 +20,7 @@ class BadMessages : public SpreadCluster {
   Client client() { return processes_.front().client; }
   /// The offset of each stored message, by its number.
   std::map<int, std::int64_t> stored(std::int64_t from = 0) {
-    const Subscriber reader = *outcome_of(client().subscribe({.topics = {"t"}, .from = Position::offset(from)}));
+    const Subscriber reader = *outcome_of(client().subscribe({.partitions = {{{"t", 0}, Position::offset(from)}}}));
     std::map<int, std::int64_t> offsets;
     for (auto batch = outcome_of(reader.next(1s)); !batch->empty(); batch = outcome_of(reader.next(1s)))
       for (const Record& record : *batch) {
