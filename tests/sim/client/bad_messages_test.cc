@@ -11,6 +11,7 @@ class BadMessages : public SpreadCluster {
   static constexpr std::int64_t kFarAhead = 9'000'000'000'000;
 
   void SetUp() override {
+    settings_.producer_expiry_ms = 60'000;
     add_nodes(1);
     ASSERT_TRUE(outcome_of(admin().create_topic(
         {.name = "t",
@@ -117,6 +118,21 @@ TEST_F(BadMessages, NoneIsStoredTwiceOrDeniedFalselyThroughCrashes) {
   EXPECT_EQ(stored(), offsets_);
   for (const auto& [number, code] : errors_)
     EXPECT_TRUE(faults_.contains(number) || code == ErrorCode::outcome_unknown) << number;
+}
+
+TEST_F(BadMessages, OvertakenNeighboursMayBeSentAgainButAreNotStoredLate) {
+  const Producer producer = client().producer({.batch_bytes = 400});
+  send(producer, 0);
+  run_for(3min);
+  send(producer_, 1);  // the partition's time moves on, so it forgets the first producer
+  run_for(1s);
+  const Pending<Published> neighbour = producer.publish("t", {.key = "k", .value = "2", .headers = {{"copy", "2"}}});
+  for (int number = 3; number < 100; ++number)
+    send(producer, number, number == 3 ? std::optional(ErrorCode::invalid_record) : std::nullopt);
+  EXPECT_TRUE(outcome_of(neighbour).error_or({}).retriable);
+  ASSERT_TRUE(outcome_of(producer.flush()));
+  EXPECT_EQ(stored(), offsets_);
+  EXPECT_TRUE(offsets_.contains(99));
 }
 
 TEST_F(BadMessages, FlushReturnsAFailureThatNobodyHasHeardOf) {
