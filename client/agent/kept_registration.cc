@@ -49,7 +49,7 @@ Result<void> KeptRegistration::adopt(Result<Registration> made) {
     ask_at_ = Clock::now() + kRetryRegistrationAfter;
     return made.error();
   }
-  registration_ = std::move(*made);
+  std::exchange(registration_, std::move(*made)).close().forget();
   fate_ = next_fate_;
   send_marks();
   if (wish_ == InstanceState::up && options_.starting) up();
@@ -87,7 +87,10 @@ void KeptRegistration::send_marks() {
 
 void KeptRegistration::forgo() {
   is_forgone_ = true;
-  making_.reset();
+  if (const auto late = std::exchange(making_, std::nullopt))
+    late->then([](const Result<Registration>& made) {
+      if (made) made->close().forget();
+    });
   listing_.reset();
   std::exchange(registration_, Registration()).close().forget();
 }

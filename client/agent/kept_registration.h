@@ -22,6 +22,9 @@ class KeptRegistration {
   /// `who` is the subject of notes, such as `copy 3`. The first step() registers.
   KeptRegistration(const Notes& notes, Client client, RegisterOptions options, std::string who)
       : notes_(notes), client_(std::move(client)), options_(std::move(options)), who_(std::move(who)) {}
+  ~KeptRegistration() { forgo(); }
+  KeptRegistration(const KeptRegistration&) = delete;
+  KeptRegistration& operator=(const KeptRegistration&) = delete;
 
   /// Asks the broker if that is due, and takes its answers. `limit` is for each question.
   /// Returns the error of a failed registration. A later step tries again.

@@ -17,7 +17,8 @@ void ProblemSlot::raise(Problem problem) {
 void ProblemSlot::raise(std::string_view what, const Error& error) {
   if (is_outage(error)) return;
   const std::string_view code = error.code == ErrorCode::unauthorized ? "missing_right" : error_name(error.code);
-  raise({std::string(code), fmt::format("{}: {}", what, error.message), std::string(error.advice())});
+  raise({std::string(code), fmt::format("{}: {}", what, error.message),
+         std::string(error.advice().empty() ? "Check the broker: sluice status" : error.advice())});
 }
 
 void ProblemSlot::clear() {

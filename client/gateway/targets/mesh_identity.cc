@@ -8,7 +8,7 @@ namespace {
 std::string advice_for_identity(const Error& why) {
   if (why.code == ErrorCode::unauthorized || why.code == ErrorCode::unauthenticated)
     return "Give the gateway the connection line of an enabled user, with the rights --gateway and --call SERVICE";
-  return is_outage(why) ? "Check the broker: sluice status" : std::string(why.advice());
+  return is_outage(why) || why.advice().empty() ? "Check the broker: sluice status" : std::string(why.advice());
 }
 
 }  // namespace
