@@ -16,8 +16,10 @@ Result<PartitionRoute> ServiceContext::route(const TopicRef& topic, PartitionInd
   if (info->phase == TopicPhase::creating)
     return fail(Errc::not_ready, fmt::format("topic '{}' is being created; retry", info->name));
   if (partition.value < 0 || static_cast<std::size_t>(partition.value) >= info->partitions.size())
-    return fail(Errc::unknown_topic, fmt::format("topic '{}' has partitions 0 to {}, not {}", info->name,
-                                                 info->partitions.size() - 1, partition.value));
+    return fail(Errc::unknown_topic,
+                fmt::format("topic '{}' has partitions 0 to {}, not {}", info->name, info->partitions.size() - 1,
+                            partition.value),
+                {base::Cause::unknown_partition});
   const RaftGroupId group = info->partitions[static_cast<std::size_t>(partition.value)].group;
   return PartitionRoute{{info->id, partition}, group, shard_of(group), info->internal, info};
 }

@@ -115,6 +115,7 @@ enum class Cause : std::uint32_t {
   bad_certificate = 5,    ///< the server's certificate has expired, has another name, or is not valid otherwise
   unknown_ca = 6,         ///< the server's certificate is from no trusted CA
   other_ca = 7,           ///< the server's certificate is not from the CA with the given hash
+  unknown_partition = 8,  ///< the topic exists, but has no such partition
 };
 
 struct MissingRight {

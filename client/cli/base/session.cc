@@ -49,6 +49,7 @@ std::string_view advice_for_cause(ErrorCause cause) {
       return "`sluice status` says whether the partition can be repaired; `sluice topic trim TOPIC --damaged "
              "--dry-run` "
              "lists the lost records";
+    case ErrorCause::unknown_partition: return "`sluice topic describe NAME` shows the partitions";
     case ErrorCause::user_limit: return "free some of your user's share, or ask an administrator for a larger one";
     case ErrorCause::name_lookup:
       return "check the broker's name, and the name servers in /etc/resolv.conf; `getent hosts NAME` tries them";

@@ -57,6 +57,8 @@ TEST_F(FirstHour, AnErrorPrintsItselfWithAdviceThatFits) {
   std::ostringstream out;
   out << producer_.publish("orders", {.value = "one", .partition = 9}).get().error();
   EXPECT_TRUE(out.str().ends_with("(unknown_topic): choose another partition; the first one is 0")) << out.str();
+  EXPECT_EQ(client_.subscribe({.partitions = {{{"orders", 9}}}}).get().error_or({}).cause(),
+            ErrorCause::unknown_partition);
   EXPECT_TRUE(producer_.send("", "one").error().text().ends_with("(invalid_argument)"));
 }
 
