@@ -92,7 +92,7 @@ def part_of(path):
 
 
 def sources():
-    listed = subprocess.run(["git", "ls-files", "-co", "--exclude-standard", "*.h", "*.cc", "*.c"], cwd=ROOT,
+    listed = subprocess.run(["git", "ls-files", "-co", "--exclude-standard", "*.h", "*.cc", "*.c", ":!*.pb.*"], cwd=ROOT,
                             capture_output=True, text=True, check=True).stdout.split()
     return [path for path in listed if folder_of(path) and os.path.exists(os.path.join(ROOT, path))]
 

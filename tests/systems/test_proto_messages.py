@@ -5,7 +5,8 @@ import subprocess
 import tempfile
 import unittest
 
-PLUGIN = pathlib.Path(__file__).resolve().parents[2] / "scripts" / "proto_messages"
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+PLUGIN = ROOT / "scripts" / "proto_messages"
 PROTO3 = 'syntax = "proto3"; package shop.pb;'
 
 
@@ -71,6 +72,11 @@ class ProtoMessagesTest(unittest.TestCase):
         (self.root / "python3").write_text("#!/bin/sh\nexit 1\n")
         (self.root / "python3").chmod(0o755)
         self.assertIn("class Order", self.header("message Order {}"))
+
+    def test_the_classes_in_the_repository_are_current(self):
+        subprocess.run([ROOT / "scripts/library_messages", self.root], check=True)
+        made, kept = ({(file.name, file.read_text()) for file in folder.glob("*.pb.*")} for folder in (self.root, ROOT / "protocol/native/generated"))
+        self.assertEqual(sorted({name for name, _ in made ^ kept}), [], "run scripts/library_messages, and commit the result")
 
 
 if __name__ == "__main__":
