@@ -1,6 +1,6 @@
 # Benchmarks: run by ./dev bench, never by the test suite. The floor shares no code with the broker.
 add_executable(bench_floor floor.cc)
-target_link_libraries(bench_floor PRIVATE PkgConfig::URING PkgConfig::ISAL)
+target_link_libraries(bench_floor PRIVATE PkgConfig::URING sluice_with_isal)
 add_executable(bench_sender sender.cc)
 
 function(sluice_bench name)

@@ -4,6 +4,7 @@ include(SluiceUnits)
 # The compiler is a sixth faster if its heap has huge pages and grows in large steps.
 set(SLUICE_COMPILER_HEAP glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864:glibc.malloc.mmap_threshold=33554432:glibc.malloc.tcache_count=512)
 find_program(SLUICE_CCACHE ccache)
+set(cache "")
 if(SLUICE_CCACHE)
   # Without these settings ccache refuses precompiled headers, and preprocesses each new unit once more.
   set(cache CCACHE_DEPEND=1 CCACHE_SLOPPINESS=pch_defines,time_macros ${SLUICE_CCACHE})
@@ -14,8 +15,6 @@ endif()
 find_program(SLUICE_MOLD mold)
 if(SLUICE_MOLD AND CMAKE_CXX_COMPILER_ID MATCHES "Clang|GNU")
   add_link_options(-fuse-ld=mold)
-elseif(SLUICE_LEVELS)
-  message(FATAL_ERROR "SLUICE_LEVELS needs the linker mold. Run ./dev setup, or set SLUICE_LEVELS=OFF.")
 endif()
 
 if(PROJECT_IS_TOP_LEVEL AND CMAKE_BUILD_TYPE STREQUAL "Release")
@@ -51,25 +50,38 @@ if(SLUICE_FUZZ)
 endif()
 
 # The classes of all *.proto files: what has to be generated before a source can be read alone.
-add_custom_target(messages)
+add_custom_target(sluice_messages)
 
 # Adds the target NAME_messages. The classes lie in the build directory under their sources' paths: "broker/core/commands.pb.h".
+# A build of the SDK alone copies them from the repository, so it needs neither protoc nor Python.
 function(sluice_messages name)
-  set(plugin ${PROJECT_SOURCE_DIR}/scripts/proto_messages)
+  set(script ${PROJECT_SOURCE_DIR}/scripts/proto_messages)
+  set(plugin ${CMAKE_CURRENT_BINARY_DIR}/protoc-gen-sluice)
+  if(SLUICE_CLI)
+    file(GENERATE OUTPUT ${plugin} CONTENT "#!/bin/sh\nexec '${SLUICE_PYTHON}' '${script}'\n"
+      FILE_PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE)
+  endif()
+  set(made "")
   foreach(proto ${ARGN})
     sluice_message_stem(stem ${proto})
-    add_custom_command(
-      OUTPUT ${stem}.pb.cc ${stem}.pb.h
-      COMMAND ${SLUICE_PROTOC} --plugin=protoc-gen-sluice=${plugin} --sluice_out=${PROJECT_BINARY_DIR} -I ${PROJECT_SOURCE_DIR}
-              --dependency_out=${stem}.d ${proto}
-      DEPENDS ${proto} ${plugin}
-      DEPFILE ${stem}.d
-      COMMENT "Generating ${stem}.pb.h"
-      VERBATIM)
+    if(SLUICE_CLI)
+      add_custom_command(
+        OUTPUT ${stem}.pb.cc ${stem}.pb.h
+        COMMAND ${SLUICE_PROTOC} --plugin=${plugin} --sluice_out=${PROJECT_BINARY_DIR} -I ${PROJECT_SOURCE_DIR}
+                --dependency_out=${stem}.d ${proto}
+        DEPENDS ${proto} ${script}
+        DEPFILE ${stem}.d
+        COMMENT "Generating ${stem}.pb.h"
+        VERBATIM)
+    else()
+      cmake_path(GET stem FILENAME file)
+      configure_file(generated/${file}.pb.h ${stem}.pb.h COPYONLY)
+      configure_file(generated/${file}.pb.cc ${stem}.pb.cc COPYONLY)
+    endif()
     list(APPEND made ${stem}.pb.h)
   endforeach()
   add_custom_target(${name}_messages DEPENDS ${made})
-  add_dependencies(messages ${name}_messages)
+  add_dependencies(sluice_messages ${name}_messages)
 endfunction()
 
 # sluice_library(NAME [DEPENDS target...] [PRIVATE target...] [FILES pattern...] [EXCLUDE pattern...] [PCH name]
@@ -91,6 +103,7 @@ function(sluice_library name)
   sluice_divide("${sources}" ${ARG_LEVEL})
 
   # Each level has its own archive. NAME is the archive of the default level, and brings the others along.
+  set(others "")
   foreach(level FAST SMALL PLAIN)
     if(NOT sources_${level})
       continue()
@@ -189,7 +202,7 @@ function(sluice_embed target function)
   set(maker ${PROJECT_SOURCE_DIR}/scripts/embed_files)
   list(JOIN ARGN "\n" names)
   file(CONFIGURE OUTPUT ${source}.names CONTENT "${names}")  # changes when the list does
-  add_custom_command(OUTPUT ${source} COMMAND Python3::Interpreter ${maker} ${source} ${function} ${ARGN}
+  add_custom_command(OUTPUT ${source} COMMAND ${SLUICE_PYTHON} ${maker} ${source} ${function} ${ARGN}
     DEPENDS ${ARGN} ${maker} ${source}.names VERBATIM)
   target_sources(${target} PRIVATE ${source})
   set_source_files_properties(${source} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -1,7 +1,6 @@
 # What is installed, and the Debian packages: `cmake --install build/packaged --prefix DIR`, `./dev package`.
 # tests/install looks at all of it.
 include(GNUInstallDirs)
-include(CMakePackageConfigHelpers)
 
 # ---- The broker and the gateway: with prefix /usr their settings are in /etc ----
 function(sluice_install_service component program folder user settings)
@@ -21,28 +20,7 @@ if(SLUICE_GATEWAY)
 endif()
 install(DIRECTORY prometheus DESTINATION ${CMAKE_INSTALL_DATADIR}/sluice COMPONENT broker)
 
-# ---- The command line, where it is built ----
-if(TARGET sluice)
-  install(TARGETS sluice RUNTIME COMPONENT cli)
-endif()
-
-# ---- The library ----
-install(TARGETS sluice_shared EXPORT SluiceTargets LIBRARY COMPONENT library NAMELINK_COMPONENT dev)
-install(TARGETS sluice_testing_shared EXPORT SluiceTargets LIBRARY COMPONENT dev)
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/client/include/sluice DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT dev
-  FILES_MATCHING PATTERN *.h)
-set(config_directory ${CMAKE_INSTALL_LIBDIR}/cmake/Sluice)
-install(EXPORT SluiceTargets NAMESPACE Sluice:: DESTINATION ${config_directory} COMPONENT dev)
-# Programs written against 0.1 compile with later versions, though they have to be built again.
-write_basic_package_version_file(${CMAKE_CURRENT_BINARY_DIR}/SluiceConfigVersion.cmake COMPATIBILITY SameMajorVersion)
-install(FILES SluiceConfig.cmake ${CMAKE_CURRENT_BINARY_DIR}/SluiceConfigVersion.cmake
-  DESTINATION ${config_directory} COMPONENT dev)
-# From where the file lies, so that what is installed may be moved.
-file(RELATIVE_PATH include_from_pkgconfig /${CMAKE_INSTALL_LIBDIR}/pkgconfig /${CMAKE_INSTALL_INCLUDEDIR})
-foreach(name sluice sluice-testing)
-  configure_file(${name}.pc.in ${CMAKE_CURRENT_BINARY_DIR}/${name}.pc @ONLY)
-  install(FILES ${CMAKE_CURRENT_BINARY_DIR}/${name}.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig COMPONENT dev)
-endforeach()
+# ---- The manual. The library and the command line have their rules in their own folders, because they build without the broker. ----
 install(FILES ${PROJECT_SOURCE_DIR}/README.md DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/libsluice-dev COMPONENT dev)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/libsluice-dev COMPONENT dev
   PATTERN Doxyfile EXCLUDE)

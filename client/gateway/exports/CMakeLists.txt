@@ -1,11 +1,6 @@
 # OTLP's export requests. Only this library needs libprotobuf and OpenTelemetry's schema.
-pkg_check_modules(PROTOBUF REQUIRED IMPORTED_TARGET protobuf)
 set(schemas trace/v1/trace.proto logs/v1/logs.proto metrics/v1/metrics.proto)
 list(TRANSFORM schemas PREPEND opentelemetry/proto/)
-find_path(SLUICE_OTLP_SCHEMAS NAMES ${schemas} PATHS /usr/include NO_CMAKE_FIND_ROOT_PATH)
-if(NOT SLUICE_OTLP_SCHEMAS)
-  message(FATAL_ERROR "The gateway needs opentelemetry-proto. Run ./dev setup, which takes it from Debian's backports suite.")
-endif()
 list(TRANSFORM schemas PREPEND ${SLUICE_OTLP_SCHEMAS}/)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${schemas})
 
@@ -17,4 +12,4 @@ string(REGEX REPLACE "(..)" "0x\\1," bytes ${bytes})
 file(CONFIGURE OUTPUT ${descriptors}.h CONTENT
   "#pragma once\nnamespace sluice::gateway::otlp {\ninline constexpr unsigned char kDescriptors[] = {${bytes}};\n}\n")
 
-sluice_library(sluice_gateway_exports LEVEL fast SMALL schema.cc DEPENDS sluice_telemetry PkgConfig::PROTOBUF PRIVATE PkgConfig::DEFLATE)
+sluice_library(sluice_gateway_exports LEVEL fast SMALL schema.cc DEPENDS sluice_telemetry PkgConfig::PROTOBUF PRIVATE sluice_with_libdeflate)

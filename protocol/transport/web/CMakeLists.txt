@@ -4,4 +4,6 @@ sluice_library(sluice_web_text LEVEL fast FILES fields.cc url.cc DEPENDS sluice_
 sluice_library(sluice_web LEVEL fast EXCLUDE curl fields.cc url.cc DEPENDS sluice_web_text sluice_net PRIVATE sluice_llhttp PkgConfig::NGHTTP2
   FAST server)
 # Loading libcurl costs each start 8 ms, so only the programs that call the outside link this.
-sluice_library(sluice_curl FILES curl DEPENDS sluice_web PRIVATE ${CURL_LIBRARY})
+if(SLUICE_BROKER)
+  sluice_library(sluice_curl FILES curl DEPENDS sluice_web PRIVATE sluice_with_libcurl)
+endif()

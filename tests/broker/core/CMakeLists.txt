@@ -1,2 +1,1 @@
-find_package(rapidcheck REQUIRED)
 sluice_test(core_test FILES . balance groups transactions DEPENDS sluice_core rapidcheck)

@@ -1,2 +1,1 @@
-find_package(rapidcheck REQUIRED)
 sluice_test(base_test SHARDS 2 FILES . ../platform COVERS protocol/platform DEPENDS sluice_platform rapidcheck)

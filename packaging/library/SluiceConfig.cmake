@@ -1,9 +1,11 @@
 # find_package(Sluice): Sluice::sluice, the client library, and Sluice::testing, a broker for unit tests.
 include(${CMAKE_CURRENT_LIST_DIR}/SluiceTargets.cmake)
-set(Sluice_testing_FOUND TRUE)
+if(TARGET Sluice::testing)
+  set(Sluice_testing_FOUND TRUE)
+endif()
 foreach(component ${Sluice_FIND_COMPONENTS})
   if(NOT Sluice_${component}_FOUND AND Sluice_FIND_REQUIRED_${component})
     set(Sluice_FOUND FALSE)
-    set(Sluice_NOT_FOUND_MESSAGE "Sluice has no component '${component}'; it has 'testing'")
+    set(Sluice_NOT_FOUND_MESSAGE "This Sluice has no component '${component}'. The only component is 'testing', and it needs a build with SLUICE_BROKER=ON.")
   endif()
 endforeach()
