@@ -1,6 +1,7 @@
 #include "client/gateway/exports/schema.h"
 
 #include <google/protobuf/descriptor.pb.h>
+#include <google/protobuf/stubs/common.h>
 #include <google/protobuf/util/json_util.h>
 #include <google/protobuf/util/type_resolver_util.h>
 #include <google/protobuf/wire_format.h>
@@ -46,14 +47,15 @@ class Schema {
 
  private:
   const Shape& add(const protobuf::Descriptor& message) {
-    const auto [place, is_new] = shapes_.try_emplace(message.full_name(), Shape{message.name(), message.full_name()});
+    const Shape named{std::string(message.name()), std::string(message.full_name())};
+    const auto [place, is_new] = shapes_.try_emplace(named.full_name, named);
     Shape& shape = place->second;
     for (int nth = 0; is_new && nth < message.field_count(); ++nth) {
       const auto number = static_cast<std::size_t>(message.field(nth)->number());
       shape.fields.resize(std::max(shape.fields.size(), number + 1));
       shape.fields[number] = describe(*message.field(nth));
-      for (const std::string& name : {message.field(nth)->name(), message.field(nth)->json_name()})
-        shape.numbers[name] = static_cast<std::uint32_t>(number);
+      for (const auto& name : {message.field(nth)->name(), message.field(nth)->json_name()})
+        shape.numbers[std::string(name)] = static_cast<std::uint32_t>(number);
     }
     return shape;
   }
@@ -85,14 +87,16 @@ const Shape& shape_of(Signal signal) { return schema().shape(names_of(signal).me
 
 base::Result<std::string> protobuf_of_json(const Shape& shape, std::string_view json) {
   constexpr std::size_t kMostQuotedBytes = 300;
+#if GOOGLE_PROTOBUF_VERSION < 4022000  // later versions have another parser, which only returns its errors
   const protobuf::LogSilencer silence;
+#endif
   protobuf::util::JsonParseOptions options;
   options.ignore_unknown_fields = true;
   std::string binary;
   const auto status = protobuf::util::JsonToBinaryString(schema().resolver(), "otlp/" + shape.full_name,
                                                          {json.data(), json.size()}, &binary, options);
   if (status.ok()) return binary;
-  std::string why = to_utf8(status.message().substr(0, kMostQuotedBytes).ToString());
+  std::string why = to_utf8(std::string(status.message().substr(0, kMostQuotedBytes)));
   std::ranges::replace(why, '\n', ' ');
   return fail(Errc::malformed, "the body is no export request in JSON: " + why);
 }
