@@ -7,3 +7,5 @@ foreach(script dev links setup proto_messages release run_tests structure tidy t
   set_tests_properties(${script}_script_test PROPERTIES LABELS "covers:systems;covers:scripts;covers:cmake"
     ENVIRONMENT SLUICE_TEST_BUILD=${PROJECT_BINARY_DIR})
 endforeach()
+add_test(NAME configure_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_configure.py)
+set_tests_properties(configure_test PROPERTIES LABELS "rest;covers:systems;covers:cmake")
