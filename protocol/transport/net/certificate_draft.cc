@@ -40,12 +40,14 @@ Result<std::string> sign_draft(const CertificateDraft& draft, EVP_PKEY* key, X50
   bool good = key != nullptr && owned && serial && BN_rand(serial.get(), 127, BN_RAND_TOP_ONE, BN_RAND_BOTTOM_ANY) == 1;
   std::string name = draft.common_name;
   if (good && draft.is_numbered) name += fmt::format(" {:08x}", BN_mod_word(serial.get(), 0xfffffffbU));
-  good = good && X509_set_version(made, X509_VERSION_3) == 1 &&
+  const Owned<X509_NAME> subject(X509_NAME_new());
+  good = good && subject && X509_set_version(made, X509_VERSION_3) == 1 &&
          BN_to_ASN1_INTEGER(serial.get(), X509_get_serialNumber(made)) != nullptr &&
          ASN1_TIME_set(X509_getm_notBefore(made), seconds(draft.valid.from)) != nullptr &&
          ASN1_TIME_set(X509_getm_notAfter(made), seconds(draft.valid.until)) != nullptr &&
-         X509_NAME_add_entry_by_txt(X509_get_subject_name(made), "CN", MBSTRING_UTF8,
+         X509_NAME_add_entry_by_txt(subject.get(), "CN", MBSTRING_UTF8,
                                     reinterpret_cast<const unsigned char*>(name.c_str()), -1, -1, 0) == 1 &&
+         X509_set_subject_name(made, subject.get()) == 1 &&
          X509_set_issuer_name(made, X509_get_subject_name(issuer)) == 1 && X509_set_pubkey(made, key) == 1;
   X509V3_CTX context{};
   if (good) X509V3_set_ctx(&context, issuer, made, nullptr, nullptr, 0);

@@ -73,11 +73,14 @@ Result<Owned<EVP_PKEY>> read_key(std::string_view pem, OSSL_LIB_CTX* library) {
 }
 
 bool is_from_own_ca(const X509* certificate) {
-  std::array<char, 64> subject{};
-  return certificate != nullptr &&
-         X509_NAME_get_text_by_NID(X509_get_subject_name(certificate), NID_commonName, subject.data(),
-                                   static_cast<int>(subject.size())) > 0 &&
-         std::string_view(subject.data()).starts_with(kNodeSubject);
+  if (certificate == nullptr) return false;
+  const X509_NAME* const subject = X509_get_subject_name(certificate);
+  const int at = X509_NAME_get_index_by_NID(subject, NID_commonName, -1);
+  if (at < 0) return false;
+  const ASN1_STRING* const name = X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, at));
+  const std::string_view text(reinterpret_cast<const char*>(ASN1_STRING_get0_data(name)),
+                              static_cast<std::size_t>(ASN1_STRING_length(name)));
+  return text.starts_with(kNodeSubject);
 }
 
 std::string pin_of(const X509* certificate) {

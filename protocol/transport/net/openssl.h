@@ -24,6 +24,7 @@ struct Free {
   void operator()(SSL_CTX* it) const { SSL_CTX_free(it); }
   void operator()(X509* it) const { X509_free(it); }
   void operator()(X509_EXTENSION* it) const { X509_EXTENSION_free(it); }
+  void operator()(X509_NAME* it) const { X509_NAME_free(it); }
 };
 template <class T>
 using Owned = std::unique_ptr<T, Free>;

@@ -44,7 +44,8 @@ TlsInspection::TlsInspection(const Options& options) : session_(std::make_unique
   SSL_set_bio(ssl, BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
   std::string name = options.server_name;
   SSL_ctrl(ssl, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, name.data());
-  SSL_set1_host(ssl, options.server_name.c_str());
+  X509_VERIFY_PARAM* const check = SSL_get0_param(ssl);
+  if (X509_VERIFY_PARAM_set1_ip_asc(check, name.c_str()) != 1) X509_VERIFY_PARAM_set1_host(check, name.c_str(), 0);
   SSL_set_verify(ssl, SSL_VERIFY_NONE, nullptr);  // OpenSSL still verifies, and keeps the result
   SSL_set_cert_cb(ssl, note_certificate_request, &facts_);
   take_input("");
