@@ -53,6 +53,7 @@ class UsersHome(unittest.TestCase):
 
     def use_newest(self, libraries: str) -> None:
         self.variables |= {"PATH": f"{conda(TOOLS)}/bin:/usr/bin:/bin", "CMAKE_PREFIX_PATH": str(conda(libraries))}
+        self.variables["LDFLAGS"] = f"-Wl,-rpath-link,{conda(libraries)}/lib"  # conda's linker searches only its own prefix
 
     def check_round_trip(self, program: str) -> None:
         """The program reads its record back in plaintext and with TLS, and refuses a broker with another CA."""
@@ -81,7 +82,7 @@ class Sdk(UsersHome):
             cmake -S guide -B build -DCMAKE_PREFIX_PATH=$HOME/prefix
             cmake --build build
             export PKG_CONFIG_PATH=$HOME/prefix/lib/pkgconfig
-            c++ -std=c++20 guide/guide.cc $(pkg-config --cflags --libs sluice) -Wl,-rpath,$HOME/prefix/lib -o by-pkg-config""")
+            c++ -std=c++20 guide/guide.cc $(pkg-config --cflags --libs sluice) $LDFLAGS -Wl,-rpath,$HOME/prefix/lib -o by-pkg-config""")
         self.assertIn(f"{conda(SDK_LIBRARIES)}/lib/libssl.so", self.shell("ldd build/guide"))
         self.check_round_trip("build/guide")
         self.check_round_trip("./by-pkg-config")

@@ -76,6 +76,15 @@ class Configure(unittest.TestCase):
         wanted = {f"{self.folder}/clang++", f" {self.folder}/lib/libllhttp.so", f"-isystem {self.folder}/include"}
         self.assertEqual(self.mentions("|".join(map(re.escape, [*wanted, "llhttp.c.o"]))), wanted)
 
+    def test_both_linkers_export_the_same_names(self) -> None:
+        source = """namespace sluice { struct Client { ~Client(); void close(); struct Impl { void run(); }; };
+            Client::~Client() {} void Client::close() {} void Client::Impl::run() {} }"""
+        for linker in ("bfd", "mold"):
+            subprocess.run(["g++-12", "-shared", "-fPIC", f"-fuse-ld={linker}", f"-Wl,--version-script={ROOT}/packaging/exported.map",
+                            "-xc++", "-", "-o", self.folder / "a.so"], input=source, text=True, check=True)
+            shown = subprocess.check_output(["nm", "-DC", "--defined-only", self.folder / "a.so"], text=True)
+            self.assertEqual(set(re.findall(r"sluice::Client::(\S+)", shown)), {"~Client()", "close()"}, linker)
+
     def test_the_manifest_of_vcpkg_has_the_version_of_the_project(self) -> None:
         version = json.loads((ROOT / "vcpkg.json").read_text())["version"]
         self.assertIn(f"project(sluice VERSION {version} ", (ROOT / "CMakeLists.txt").read_text())
