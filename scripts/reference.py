@@ -60,9 +60,8 @@ def settings(sluiced: pathlib.Path) -> Iterator[list[str]]:
 
 
 def section(help_text: str, title: str) -> str:
-    """The indented lines below a title, which is a regular expression."""
-    found = re.search(rf"^{title}\n((?:  .*\n)+)", help_text, re.MULTILINE)
-    return found[1] if found else ""
+    """The indented lines below each title that matches a regular expression."""
+    return "".join(re.findall(rf"^{title}\n((?:  .*\n)+)", help_text, re.MULTILINE))
 
 
 def verbs(sluice: pathlib.Path, *path: str) -> Iterator[list[str]]:
@@ -72,7 +71,7 @@ def verbs(sluice: pathlib.Path, *path: str) -> Iterator[list[str]]:
     if "VERB" not in usage.split():
         flags = re.findall(r"^  (--[\w-]+)", section(text, "Flags"), re.MULTILINE)
         yield [code(usage.removeprefix("sluice ").replace(" [FLAGS]", "")), summary.split(": ", 1)[1], code(*flags)]
-    for verb in re.findall(r"^  ([\w-]+)", section(text, "Verbs"), re.MULTILINE):
+    for verb in re.findall(r"^  ([\w-]+)", section(text, "(?:Verbs|Messaging|Platform|Cluster)"), re.MULTILINE):
         yield from verbs(sluice, *path, verb)
 
 

@@ -22,6 +22,8 @@ class Notes {
   /// Reports a problem: the attempt, the reason, the broker, and advice. Returns kFailed.
   virtual int complain(std::string_view attempt, const Error& error) const = 0;
   virtual int complain(std::string_view problem, std::string_view advice) const = 0;
+  /// The same with a code, by which scripts tell problems apart.
+  virtual int complain(ErrorCode code, std::string_view problem, std::string_view advice) const = 0;
   /// The exit status of the program, for the status that its verb has returned.
   virtual int exit_status(int status) const = 0;
 };

@@ -44,6 +44,13 @@ int write_files(const Session& session, const Command& root, const std::filesyst
   return kDone;
 }
 
+int run_verb(Session& session, const Command& verb) {
+  session.lacks_json = output_flag_of(verb) == nullptr && !runs_program(verb);
+  if (const int status = verb.run(); status != kDone) return status;
+  if (session.lacks_json) session.done();
+  return session.print_outcome();
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -55,7 +62,11 @@ int main(int argc, char** argv) {
   if (!words.empty() && words[0] == "__complete") return print_completion(root, {words.begin() + 1, words.end()});
   if (words.size() == 2 && words[0] == "__files") return write_files(session, root, words[1]);
   const Parsed parsed = parse(root, argc, argv);
-  if (session.options.version) return session.print(fmt::format("sluice {}\n", SLUICE_VERSION));
+  session.verb_path = parsed.path;
+  if (session.options.version) {
+    const int status = session.done(fmt::format("sluice {}\n", SLUICE_VERSION));
+    return status == kDone ? session.print_outcome() : status;
+  }
   if (!parsed.error.empty())
     return session.misused(parsed.error,
                            parsed.advice.empty() ? fmt::format("`{} --help` explains it", parsed.path) : parsed.advice);
@@ -63,5 +74,5 @@ int main(int argc, char** argv) {
     return session.misused("--timeout is above 0 and at most a day", "for example --timeout 10");
   if (parsed.help) return session.print(help(root, *parsed.command, parsed.path, session.terminal.colour_out));
   if (session.options.broker && holds_secret(*session.options.broker)) return refuse_secret_argument(session);
-  return session.exit_status(parsed.command->run());
+  return session.exit_status(run_verb(session, *parsed.command));
 }

@@ -1,4 +1,5 @@
 // The root of the table of verbs.
+#include "client/cli/base/conventions.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {
@@ -25,35 +26,40 @@ Command whole_table(Session& session) {
                 &options.broker}),
       {"--context",
        "NAME",
-       "the broker that `sluice context add NAME` has noted",
+       "the broker that `sluice context create NAME` has noted",
        &options.context,
        {},
        Completes::contexts},
       {"--timeout", "SECONDS", "how long the broker may take for one call, or for a record's acknowledgement [30]",
        &options.timeout_s},
+      {"--json", "", "write data, notes and errors as JSON", &options.json},
       {"--verbose", "", "tell of connections, on standard error", &options.verbose},
       {"--version", "", "print the version", &options.version},
       {"--help,-h", "", "explain the verb that stands before it", &options.help},
   };
   root.examples = {{"sluice topic create orders --partitions 3", "make a topic"},
                    {"sluice produce orders --file events.txt", "every line of a file becomes a record"},
-                   {"sluice consume orders --from @-5m --format json", "the last five minutes as JSON"}};
+                   {"sluice consume orders --from @-5m --json", "the last five minutes as JSON"}};
   // A list of the commands themselves would copy each one at every start.
-  for (const auto verb :
-       {topic_verbs,       produce_verb,    consume_verb, tail_verb,     group_verbs,    work_verb,    queue_verbs,
-        transaction_verbs, key_value_verbs, bucket_verbs, object_verbs,  image_verbs,    config_verbs, service_verbs,
-        mesh_verbs,        rollout_verb,    logs_verb,    trace_verb,    gateway_verbs,  lock_verb,    session_verbs,
-        request_verb,      reply_verb,      diff_verb,    apply_verb,    export_verb,    sandbox_verb, backup_verb,
-        restore_verb,      bench_verbs,     status_verb,  changes_verb,  console_verb,   client_verbs, cluster_verbs,
-        node_verbs,        auth_verbs,      login_verb,   context_verbs, completion_verb})
-    root.commands.push_back(verb(session));
-  root.aliases = {{"-C", "consume"},      {"-P", "produce"},    {"-L", "topic list"},     {"--list", "topic list"},
-                  {"list", "topic list"}, {"ls", "topic list"}, {"-G", "consume --group"}};
+  const auto add_area = [&](const char* area, std::initializer_list<Command (*)(Session&)> verbs) {
+    for (const auto verb : verbs) root.commands.emplace_back(verb(session)).area = area;
+  };
+  add_area("Messaging", {produce_verb, consume_verb, topic_verbs, tail_verb, group_verbs, work_verb, queue_verbs,
+                         request_verb, reply_verb, transaction_verbs, key_value_verbs, bucket_verbs, object_verbs});
+  add_area("Platform", {service_verbs, config_verbs, logs_verb, trace_verb, gateway_verbs, mesh_verbs, rollout_verb,
+                        image_verbs, lock_verb, session_verbs, diff_verb, apply_verb, export_verb, sandbox_verb});
+  add_area("Cluster", {status_verb, console_verb, changes_verb, auth_verbs, login_verb, context_verbs, cluster_verbs,
+                       node_verbs, client_verbs, backup_verb, restore_verb, bench_verbs, completion_verb});
+  add_conventions(root, options);
+  root.aliases = {{"-C", "consume"},          {"-P", "produce"},        {"-L", "topic list"},
+                  {"--list", "topic list"},   {"list", "topic list"},   {"ls", "topic list"},
+                  {"-G", "consume --group"},  {"version", "--version"}, {"lock list", "session list"},
+                  {"lock ls", "session list"}};
   root.foreign = {{"-X", "--broker HOST:PORT names the broker, and other settings are not needed"},
                   {"-Q", "`sluice consume TOPIC --from @TIME --count 1 --format '%p %o\\n'` finds an offset by time"},
-                  {"--json", "--output json writes JSON; consume, tail and produce have --format json"},
+                  {"route", "`sluice gateway route` works with paths, and `sluice service split` with versions"},
                   {"server", "`sluice status` tells how the broker is"},
-                  {"logout", "`sluice context remove NAME` forgets a login"},
+                  {"logout", "`sluice context delete NAME` forgets a login"},
                   {"acl", "`sluice auth` works with users and rules"},
                   {"user", "`sluice auth user` works with users"},
                   {"webhook", "`sluice gateway webhook` works with webhooks"},

@@ -45,7 +45,8 @@ def seen_in_backups(site):
     found = {"images": site.shown("image list shop/orders", "tag digest size pushed_ms by"),
              "issuers": site.shown("auth issuer list", "name kind url audiences logins keys links"),
              "webhooks": site.shown("gateway webhook list", "webhook topic url"),
-             "routes": [{name: one[name] for name in sorted(one.keys() - {"revision", "time", "by", "comment"})} for one in site.shown("gateway route list")],
+             "routes": [{name: one[name] for name in sorted(one.keys() - {"name", "revision", "time", "time_ms", "by", "comment"})}
+                        for one in site.shown("gateway route list")],
              "users": site.shown("auth user list", "name enabled roles"), "rules": site.shown("auth list", "principal effect rights")}
     for h in HALVES:
         topics = [f"{name}{h}" for name in ("table", "ledger", "runs", "later", "mail", "events", "clicks")]

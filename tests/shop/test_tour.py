@@ -25,7 +25,7 @@ READS = {"sluice tail": r"shop\.ledger", "sluice service list": "billing.*mailer
          "sluice group describe": r"shop\.orders", "sluice request": r"^240\s*$", "curl $SHOP/price": r"^199\n", "sluice diff": "a sale",
          "sluice queue peek": "shop.invoices/0/0 .* is full", "sluice logs": "is full", "sluice queue list": "mailer",
          "sluice trace --record": "POST /orders(?!.*is missing).*billing.*attempt 3.*dead after 3 attempts",
-         "sluice service show": r"mailer-\w+-1\b", "sluice trace --service": "POST /orders"}
+         "sluice service describe": r"mailer-\w+-1\b", "sluice trace --service": "POST /orders"}
 
 
 class Tour(unittest.TestCase):

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "client/cli/config/config_doubt.h"
 #include "client/cli/config/yaml_scalar.h"
 
 namespace sluice::cli::applying {
@@ -36,15 +37,6 @@ void add_syntax_error(const std::string& file, const Error& error, Findings& fin
   const std::string line(error.subject());
   if (line.empty()) return findings.add({file, 1}, error.message);
   findings.add({file, std::stoul(line)}, "the line" + error.message.substr(("line " + line).size()));
-}
-
-/// The parser's error for a text from a web page does not name its cause.
-void add_marks_of_pasting(const std::string& file, std::string_view text, Findings& findings) {
-  for (const auto& [mark, cure] : {std::pair("\u00a0", "the line has a no-break space; type a plain one"),
-                                   std::pair("```", "the line has the ``` of Markdown; remove it")})
-    if (const std::size_t at = text.find(mark); at != std::string_view::npos)
-      findings.warnings.push_back(
-          {{file, static_cast<std::size_t>(std::ranges::count(text.substr(0, at), '\n')) + 1}, cure});
 }
 
 }  // namespace
@@ -126,7 +118,8 @@ std::vector<Entry> read_documents(const std::string& file, const std::string& te
                                   Findings& findings) {
   if (const auto read = read_tree(file, text, tree); !read) {
     add_syntax_error(file, read.error(), findings);
-    add_marks_of_pasting(file, text, findings);
+    for (const auto& [line, cure] : marks_of_pasting(text))
+      findings.warnings.push_back({{file, line}, "the line " + cure});
     return {};
   }
   std::vector<Entry> documents;

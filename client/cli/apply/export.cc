@@ -67,7 +67,7 @@ int print_export(const Session& session, const Admin& admin, Choice choice) {
   const std::vector<std::string>& only = choice.given.only;
   std::string text;
   for (const Kind& kind : kKinds) {
-    if (!only.empty() && std::ranges::count(only, std::string(kind.section)) == 0) continue;
+    if (!only.empty() && std::ranges::count(only, std::string(kind.section), section_called) == 0) continue;
     Export out{session, admin, choice.owners, [&](const std::string& name, const std::vector<std::string>& topics) {
                  return choice.takes(id_of(kind.word, name), topics);
                }};
@@ -116,6 +116,7 @@ Command export_verb(Session& session) {
   auto given = std::make_shared<applying::ExportFlags>();
   std::vector<std::string> sections;
   for (const applying::Kind& kind : applying::kKinds) sections.emplace_back(kind.section);
+  sections.emplace_back("config");
   return {
       .name = "export",
       .summary = "print the broker's topics, queues, buckets, rights, settings and more as a file for `sluice apply`",

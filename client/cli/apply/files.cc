@@ -88,7 +88,7 @@ class FileReader {
   }
 
   void read_section(const Entry& entry) {
-    const auto* const section = find_in(files_.sections, entry.key);
+    const auto* const section = find_in(files_.sections, section_called(entry.key));
     if (section == nullptr) return entry.unknown(known_keys_);
     has_section_ = true;
     if (entry.is_null()) entry.wrong("the section is empty; indent its lines, or write {} if it has none");

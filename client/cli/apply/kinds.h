@@ -45,6 +45,9 @@ inline constexpr Kind kKinds[] = {
     {"bucket", "buckets", bucket_section},
 };
 
+/// The section `settings` also has the name of its verb.
+inline std::string section_called(const std::string& word) { return word == "config" ? "settings" : word; }
+
 /// Takes KIND/NAME. Returns null for other text.
 inline const Kind* kind_of(std::string_view id) {
   for (const Kind& kind : kKinds)

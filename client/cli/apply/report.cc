@@ -103,7 +103,8 @@ void report_warnings(const Session& session, const Findings& findings) {
 }
 
 int report_mistakes(const Session& session, const Findings& findings, bool lacks_right) {
-  for (const Mistake& mistake : findings.mistakes) say(mistake_text(mistake) + "\n");
+  for (const Mistake& mistake : findings.mistakes)
+    say(session.options.json ? note_line(mistake_text(mistake), true) : mistake_text(mistake) + "\n");
   if (lacks_right) return session.complain("nothing was changed", Error{ErrorCode::unauthorized, "a right is missing"});
   const bool has_more = findings.mistake_count > findings.mistakes.size();
   return session.complain(fmt::format("nothing was changed, because of {}{}", has_more ? "more than " : "",

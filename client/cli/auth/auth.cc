@@ -80,12 +80,16 @@ std::optional<AuthTable> open_auth(Session& session) {
 int complain_of_auth(const Session& session, std::string_view attempt, const Error& error) {
   const std::string problem = fmt::format("{}: {}", attempt, visible(error.message));
   switch (error.code) {
-    case ErrorCode::not_found: return session.complain(problem, "`sluice auth user list` shows the users");
-    case ErrorCode::conflict: return session.complain(problem, "others keep changing it; run the command again");
+    case ErrorCode::not_found: return session.complain(error.code, problem, "`sluice auth user list` shows the users");
+    case ErrorCode::name_taken:
+      return session.complain(error.code, problem, "choose another name, or give --if-missing to keep it");
+    case ErrorCode::conflict:
+      return session.complain(error.code, problem, "others keep changing it; run the command again");
     case ErrorCode::timed_out:
     case ErrorCode::connection_lost:
       return session.complain(
-          problem, "a change may have been made; `sluice auth user show NAME` and `sluice auth list` show it");
+          error.code, problem,
+          "a change may have been made; `sluice auth user describe NAME` and `sluice auth list` show it");
     default: return session.complain(attempt, error.with_message(visible(error.message)));
   }
 }
@@ -103,9 +107,9 @@ Error no_such_user(const std::string& name) {
 }
 
 int report_change(const Session& session, bool dry_run, std::string_view change) {
-  if (dry_run) return session.print(fmt::format("dry run, nothing is written: {}\n", change));
+  if (dry_run) return session.done(fmt::format("dry run, nothing is written: {}\n", change));
   if (session.terminal.err) session.note(change);
-  return kDone;
+  return session.done();
 }
 
 int confirm_change(const Session& session, bool dry_run, std::string_view change) {
@@ -144,8 +148,8 @@ Command auth_verbs(Session& session) {
       "If no broker is named, these verbs use the socket /var/lib/sluice/admin.sock, and wait up to 5 seconds for it. "
       "Only root and the owner of the data directory can open it. Its client is an administrator without a login. "
       "--broker PATH names the socket or the data directory of another broker."};
-  family.examples = {{"sudo sluice auth user add anna --admin | sluice login", "the first administrator"},
-                     {"sluice auth user add billing --consume payments", "a user for a service"}};
+  family.examples = {{"sudo sluice auth user create anna --admin | sluice login", "the first administrator"},
+                     {"sluice auth user create billing --consume payments", "a user for a service"}};
   family.foreign = {{"login", "`sluice login` stores a connection line"},
                     {"whoami", "`sluice auth status` says who you are"}};
   family.commands = {auth_status_verb(session), auth_user_verbs(session)};

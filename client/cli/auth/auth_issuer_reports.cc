@@ -51,7 +51,7 @@ int list_issuers(Session& session, const std::string& output) {
   if (!rows) return complain_of_auth(session, "cannot list the issuers", rows.error());
   if (output == "json") return session.print(config_json(issuers_json(*rows)));
   if (rows->issuers.empty()) {
-    if (session.terminal.err) session.note("there is none; `sluice auth issuer add ISSUER URL` adds one");
+    if (session.terminal.err) session.note("there is none; `sluice auth issuer create ISSUER URL` adds one");
     return kDone;
   }
   std::string text = issuers_table(session, *rows);
@@ -173,7 +173,6 @@ Command auth_issuer_list_verb(Session& session) {
           .summary = "list the issuers, the state of their keys, and their links",
           .flags = {output_flag(*output)},
           .examples = {{"sluice auth issuer list", "also why a fetch of keys fails"}},
-          .also = {"ls"},
           .run = [output, &session] { return list_issuers(session, *output); }};
 }
 

@@ -1,4 +1,4 @@
-// `sluice auth issuer add`, `set` and `remove`.
+// `sluice auth issuer create`, `set` and `delete`.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -23,7 +23,8 @@ int complain_of_issuer(const Session& session, std::string_view verb, const std:
   if (error.code == ErrorCode::cancelled) return kFailed;
   if (error.code == ErrorCode::not_found || error.code == ErrorCode::timed_out ||
       error.code == ErrorCode::connection_lost)
-    return session.complain(attempt + ": " + visible(error.message), "`sluice auth issuer list` shows the issuers");
+    return session.complain(error.code, attempt + ": " + visible(error.message),
+                            "`sluice auth issuer list` shows the issuers");
   return complain_of_auth(session, attempt, error);
 }
 
@@ -51,7 +52,7 @@ int write_issuer(Session& session, IssuerOptions& given, bool adds) {
   if (const int status = given.flags.read(session); status != kDone) return status;
   if (!adds && given.flags.is_empty()) return session.misused("no change is named", "name one, for example --logins");
   if (const auto sound = given.flags.applied_to({}); adds && !sound)
-    return session.misused(sound.error().message, "`sluice auth issuer add --help` has examples");
+    return session.misused(sound.error().message, "`sluice auth issuer create --help` has examples");
   const auto auth = open_auth(session);
   if (!auth) return kFailed;
   const std::string key = broker::issuer_key(given.name), keys_key = broker::issuer_keys_key(given.name);
@@ -60,7 +61,7 @@ int write_issuer(Session& session, IssuerOptions& given, bool adds) {
   std::string old_failure;
   const auto plan = [&](const AuthRows& rows) -> Result<AuthWrites> {
     if (adds && rows.has(key))
-      return invalid_argument(fmt::format("it exists; `sluice auth issuer set {}` changes it", given.name));
+      return Error{ErrorCode::name_taken, fmt::format("it exists; `sluice auth issuer set {}` changes it", given.name)};
     if (!adds && !rows.issuers.contains(given.name)) return no_such_issuer(given.name);
     const auto next = given.flags.applied_to(adds ? broker::Issuer() : rows.issuers.at(given.name));
     if (!next) return next.error();
@@ -72,6 +73,8 @@ int write_issuer(Session& session, IssuerOptions& given, bool adds) {
     return writes;
   };
   const auto written = auth->change({key, keys_key, std::string(broker::auth_key::kRules)}, plan, given.dry_run);
+  if (!written && written.error().code == ErrorCode::name_taken && session.options.if_missing)
+    return session.skipped(given.name);
   if (!written) return complain_of_issuer(session, adds ? "add" : "change", given.name, written.error());
   // A role without rules still has a use at a gateway.
   std::set<std::string> roles;
@@ -103,6 +106,8 @@ int remove_issuer(Session& session, const IssuerOptions& given) {
     return AuthWrites{rows.write(key, std::nullopt)};
   };
   const auto written = auth->change({key}, plan, given.dry_run);
+  if (!written && written.error().code == ErrorCode::not_found && session.options.if_exists)
+    return session.skipped(given.name);
   if (!written) return complain_of_issuer(session, "remove", given.name, written.error());
   return report_change(session, given.dry_run, fmt::format("the issuer '{}' is removed", given.name));
 }
@@ -136,24 +141,23 @@ Error no_such_issuer(const std::string& name) {
 
 Command auth_issuer_verbs(Session& session) {
   auto given = std::make_shared<IssuerOptions>();
-  Command add{.name = "add",
+  Command add{.name = "create",
               .summary = "accept the tokens of an identity provider, or the certificates of a CA",
               .details = {"The broker fetches the keys from the URL every 10 minutes. The issuer is stored even if the "
                           "first fetch fails."},
-              .examples = {{"sluice auth issuer add corp https://id.example --audience sluice --logins", "tokens"},
-                           {"sluice auth issuer add pki --ca ca.pem --name cn --logins", "client certificates"}}};
+              .examples = {{"sluice auth issuer create corp https://id.example --audience sluice --logins", "tokens"},
+                           {"sluice auth issuer create pki --ca ca.pem --name cn --logins", "client certificates"}}};
   Command set{.name = "set",
               .summary = "change an issuer",
               .details = {"--audience, --role and --require replace their whole lists. A change that takes something "
                           "away ends the issuer's logins, and their clients log in again."},
               .examples = {{"sluice auth issuer set k8s --keys jwks.json", "new keys"},
                            {"sluice auth issuer set corp --unset logins", "only gateways accept it"}}};
-  Command remove{.name = "remove",
+  Command remove{.name = "delete",
                  .summary = "remove an issuer with its links and its subjects' rules",
                  .arguments = {{"ISSUER", "the issuer", &given->name}},
                  .flags = {auth_dry_run_flag(given->dry_run), auth_yes_flag(given->yes)},
-                 .examples = {{"sluice auth issuer remove corp", "asks first"}},
-                 .also = {"rm", "delete"},
+                 .examples = {{"sluice auth issuer delete corp", "asks first"}},
                  .run = [given, &session] { return remove_issuer(session, *given); }};
   return {.name = "issuer",
           .summary = "accept outside tokens and client certificates",

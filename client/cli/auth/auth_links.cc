@@ -41,7 +41,7 @@ int change_link(Session& session, const LinkOptions& given, bool links) {
       [&](const AuthRows& rows) { return plan_link(rows, given, *user, links); }, given.dry_run);
   if (!written && written.error().code == ErrorCode::not_found)
     return session.complain(
-        "cannot change the link: " + visible(written.error().message),
+        written.error().code, "cannot change the link: " + visible(written.error().message),
         "`sluice auth user list` shows the users, and `sluice auth issuer list` the issuers and links");
   if (!written) return complain_of_auth(session, "cannot change the link", written.error());
   return report_change(

@@ -40,7 +40,7 @@ int change_role(Session& session, const RoleOptions& given, bool adds) {
     strangers.clear();
     rules = rows.rules;
     for (const std::string& name : names) {
-      if (!rows.users.contains(name)) return no_such_user(name);
+      if (!rows.users.contains(name) && !session.options.if_exists) return no_such_user(name);
       const std::string key = broker::role_key(role, name);
       resigns |= !adds && role == broker::kAdminRole && rows.has(key) && is_oneself(*auth, name);
       if (adds || rows.has(key))
@@ -58,7 +58,10 @@ int change_role(Session& session, const RoleOptions& given, bool adds) {
   const auto written = auth->change(prefixes, plan, given.dry_run);
   if (!written && written.error().code == ErrorCode::cancelled) return kFailed;
   if (!written) return complain_of_auth(session, fmt::format("cannot change the role '{}'", role), written.error());
-  if (!strangers.empty()) session.note(fmt::format("warning: not in the role '{}': {}", role, listed(strangers)));
+  if (session.options.if_exists)
+    for (const std::string& name : strangers) session.skipped(name);
+  else if (!strangers.empty())
+    session.note(fmt::format("warning: not in the role '{}': {}", role, listed(strangers)));
   if (adds) warn_if_without_rules(session, role, rules);
   if (*written == 0) return kDone;
   std::vector<std::string> principals;
@@ -117,13 +120,11 @@ Command auth_role_verbs(Session& session) {
                      role_change_verb(session, false,
                                       {.name = "remove",
                                        .summary = "take a role from users",
-                                       .examples = {{"sluice auth role remove shop ben", "ben has left the team"}},
-                                       .also = {"rm"}}),
+                                       .examples = {{"sluice auth role remove shop ben", "ben has left the team"}}}),
                      {.name = "list",
                       .summary = "list the roles with their users",
                       .flags = {output_flag(given->output)},
                       .examples = {{"sluice auth role list", "who the administrators are"}},
-                      .also = {"ls"},
                       .run = [given, &session] { return list_roles(session, *given); }}};
   return family;
 }

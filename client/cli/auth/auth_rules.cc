@@ -174,7 +174,6 @@ Command rule_list_verb(Session& session) {
   auto given = std::make_shared<RuleOptions>();
   Command verb;
   verb.name = "list";
-  verb.also = {"ls"};
   verb.summary = "list the rules, or all that apply to somebody";
   verb.details = {
       "Rules appear as the options of `sluice auth allow` where these fit, and otherwise as single operations. A user "

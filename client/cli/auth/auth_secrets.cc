@@ -1,4 +1,4 @@
-// `sluice auth user add` and `rotate`: the verbs that make a secret. The broker gets only its verifiers.
+// `sluice auth user create` and `rotate`: the verbs that make a secret. The broker gets only its verifiers.
 // Invariant: everything that can fail is done before the write, so that a stored secret is also printed.
 #include <fcntl.h>
 #include <fmt/core.h>
@@ -229,6 +229,8 @@ int hand_out(Session& session, const SecretOptions& given, const std::string& na
     return writes;
   };
   const auto written = auth->change(prefixes, whole_plan, given.dry_run);
+  if (!written && written.error().code == ErrorCode::name_taken && session.options.if_missing)
+    return session.skipped(name);
   if (!written)
     return written.error().code == ErrorCode::cancelled ? kFailed : complain_of_auth(session, attempt, written.error());
   for (const std::string& role : given.roles) warn_if_without_rules(session, role, rules);
@@ -252,8 +254,8 @@ int add_user(Session& session, const SecretOptions& given) {
                              "for example --role shop");
   const auto plan = [&](const AuthRows& rows, const std::string& secret, Rules& rules) -> Result<AuthWrites> {
     if (rows.has(broker::user_key(*name)))
-      return invalid_argument(
-          fmt::format("the user exists; `sluice auth user rotate {}` gives it a new secret", *name));
+      return Error{ErrorCode::name_taken,
+                   fmt::format("the user exists; `sluice auth user rotate {}` gives it a new secret", *name)};
     broker::User user{.comment = to_utf8(given.comment)};
     const std::string verifiers = secret_row(user, secret, given.password_file.has_value());
     AuthWrites writes = {rows.write(broker::user_key(*name), broker::encode_row(user)),
@@ -267,7 +269,7 @@ int add_user(Session& session, const SecretOptions& given) {
     return writes;
   };
   const int status = hand_out(session, given, *name, fmt::format("cannot add the user '{}'", *name), plan);
-  if (status == kDone && session.terminal.err && roles.empty() && grants->empty())
+  if (status == kDone && !session.options.if_missing && session.terminal.err && roles.empty() && grants->empty())
     session.note(fmt::format("no right was named; `sluice auth allow {} RIGHTS` gives some", *name));
   return status;
 }
@@ -333,8 +335,7 @@ std::string secret_row(broker::User& user, const std::string& secret, bool is_pa
 Command auth_user_add_verb(Session& session) {
   auto given = std::make_shared<SecretOptions>();
   Command verb;
-  verb.name = "add";
-  verb.also = {"create"};
+  verb.name = "create";
   verb.summary = "add a user with its rights, and print its connection line";
   verb.details = {
       "The line contains the user's secret, the broker's address, and the hash of the broker's CA. It is printed only "
@@ -346,9 +347,9 @@ Command auth_user_add_verb(Session& session) {
   for (const auto& more : {given->rights.flags(), given->flags()})
     verb.flags.insert(verb.flags.end(), more.begin(), more.end());
   verb.examples = {
-      {"sudo sluice auth user add anna --admin | sluice login", "the first administrator"},
-      {"sluice auth user add shop --produce payments --own 'shop.>'", "a service with a prefix of its own"},
-      {"sluice auth user add web --consume 'shop.>' --format java", "the settings of a Kafka client"}};
+      {"sudo sluice auth user create anna --admin | sluice login", "the first administrator"},
+      {"sluice auth user create shop --produce payments --own 'shop.>'", "a service with a prefix of its own"},
+      {"sluice auth user create web --consume 'shop.>' --format java", "the settings of a Kafka client"}};
   verb.run = [given, &session] { return add_user(session, *given); };
   return verb;
 }

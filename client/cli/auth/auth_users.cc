@@ -66,7 +66,7 @@ int list_users(Session& session, const UserOptions& given) {
   if (!lines.empty())
     return session.print(table({{"NAME"}, {"STATE"}, {"ROLES"}, {"SECRETS"}, {"COMMENT"}}, std::move(lines),
                                session.terminal.colour_out));
-  if (session.terminal.err) session.note("there is none; `sluice auth user add NAME` adds one");
+  if (session.terminal.err) session.note("there is none; `sluice auth user create NAME` adds one");
   return kDone;
 }
 
@@ -142,6 +142,7 @@ int edit_user(Session& session, const UserOptions& given, std::string_view outco
   if (written || (oneself && sent && written.error().code == ErrorCode::connection_lost && login_has_ended(session)))
     return (oneself ? confirm_change : report_change)(session, given.dry_run,
                                                       fmt::format(fmt::runtime(outcome), *name));
+  if (written.error().code == ErrorCode::not_found && session.options.if_exists) return session.skipped(*name);
   if (written.error().code == ErrorCode::cancelled) return kFailed;
   return complain_of_auth(session, fmt::format("cannot change the user '{}'", *name), written.error());
 }
@@ -189,31 +190,28 @@ Command auth_user_verbs(Session& session) {
   family.name = "user";
   family.also = {"users"};
   family.summary = "add, list, disable and remove users, and rotate their secrets";
-  family.commands = {auth_user_add_verb(session),
-                     user_verb(session, list_users, UserFlags::lists,
-                               {.name = "list",
-                                .summary = "list the users",
-                                .examples = {{"sluice auth user list", "who can log in"}},
-                                .also = {"ls"}}),
-                     user_verb(session, show_user, UserFlags::shows,
-                               {.name = "show",
-                                .summary = "show a user's roles, limits and rules",
-                                .examples = {{"sluice auth user show billing", "everything but the secret"}},
-                                .also = {"describe"}}),
-                     auth_user_rotate_verb(session),
-                     user_verb(session, disable_user, UserFlags::asks,
-                               {.name = "disable",
-                                .summary = "refuse a user's logins, and close its connections",
-                                .examples = {{"sluice auth user disable billing", "its secrets and rules stay"}}}),
-                     user_verb(session, enable_user, UserFlags::changes,
-                               {.name = "enable",
-                                .summary = "let a disabled user log in again",
-                                .examples = {{"sluice auth user enable billing", "with the same secret"}}}),
-                     user_verb(session, remove_user, UserFlags::asks,
-                               {.name = "remove",
-                                .summary = "remove a user with its secrets, roles, rules and limits",
-                                .examples = {{"sluice auth user remove billing", "asks first"}},
-                                .also = {"rm", "delete"}})};
+  family.commands = {
+      auth_user_add_verb(session),
+      user_verb(
+          session, list_users, UserFlags::lists,
+          {.name = "list", .summary = "list the users", .examples = {{"sluice auth user list", "who can log in"}}}),
+      user_verb(session, show_user, UserFlags::shows,
+                {.name = "describe",
+                 .summary = "show a user's roles, limits and rules",
+                 .examples = {{"sluice auth user describe billing", "everything but the secret"}}}),
+      auth_user_rotate_verb(session),
+      user_verb(session, disable_user, UserFlags::asks,
+                {.name = "disable",
+                 .summary = "refuse a user's logins, and close its connections",
+                 .examples = {{"sluice auth user disable billing", "its secrets and rules stay"}}}),
+      user_verb(session, enable_user, UserFlags::changes,
+                {.name = "enable",
+                 .summary = "let a disabled user log in again",
+                 .examples = {{"sluice auth user enable billing", "with the same secret"}}}),
+      user_verb(session, remove_user, UserFlags::asks,
+                {.name = "delete",
+                 .summary = "remove a user with its secrets, roles, rules and limits",
+                 .examples = {{"sluice auth user delete billing", "asks first"}}})};
   for (Command& verb : auth_link_verbs(session)) family.commands.push_back(std::move(verb));
   return family;
 }

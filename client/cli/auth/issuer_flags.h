@@ -1,4 +1,4 @@
-// The flags of `sluice auth issuer add` and `set`, and the rows that they stand for.
+// The flags of `sluice auth issuer create` and `set`, and the rows that they stand for.
 #pragma once
 
 #include "broker/core/access/issuer_rows.h"

@@ -43,7 +43,8 @@ int log_in(Session& session) {
   if (!input) return kInterrupted;
   auto line = native::first_connection_line(*input);
   if (!line)
-    return session.complain("cannot log in: " + line.error().message, "`sluice auth user add NAME` prints such a line");
+    return session.complain("cannot log in: " + line.error().message,
+                            "`sluice auth user create NAME` prints such a line");
   std::error_code ignored;
   for (std::string* const path : line->paths()) *path = std::filesystem::absolute(*path, ignored).string();
   const std::string text = native::line_text(*line);
@@ -80,13 +81,13 @@ Command login_verb(Session& session) {
   verb.details = {
       "It reads the line from its input, or asks for it. It tries the line, and stores it as a context in a file that "
       "only "
-      "you can read. The context has the user's name, unless --context gives another. `sluice context remove` logs "
+      "you can read. The context has the user's name, unless --context gives another. `sluice context delete` logs "
       "out.",
       "A line that the broker refuses is not stored. If the broker can't be reached within 5 seconds, the line is "
       "stored "
       "with a warning."};
   verb.instead = "give the line as input, because other users of the machine can see arguments";
-  verb.examples = {{"sudo sluice auth user add anna --admin | sluice login", "the first administrator"},
+  verb.examples = {{"sudo sluice auth user create anna --admin | sluice login", "the first administrator"},
                    {"sluice login --context prod", "paste a line that you were given"}};
   verb.run = [&session] { return log_in(session); };
   return verb;

@@ -300,7 +300,7 @@ int back_up(Session& session, const BackupOptions& given) {
   auto topics = admin.list_topics(given.names, session.timeout()).get();
   if (!topics) return complain_of_names(session, admin, given.names, topics.error());
   if (topics->empty() && !given.names.empty())
-    return session.complain("no topic is named so", "`sluice topic list` shows all");
+    return session.complain(ErrorCode::unknown_topic, "no topic is named so", "`sluice topic list` shows all");
   // A restore could not write this topic: only the broker does.
   if (std::ranges::any_of(*topics, [](const TopicInfo& topic) { return topic.name == "_config"; }))
     return session.complain("a backup can't hold '_config'", "leave it out, and use --all or `sluice config export`");

@@ -273,9 +273,8 @@ Outcome BackupCopy::take(Part& part, const Batch& batch, const Batch::Extent& ex
 /// The file may have keys whose tombstones are gone.
 Outcome BackupCopy::begin_again(Part& part, const Subscriber& subscriber) const {
   if (++part.rounds > kMostRounds)
-    return Problem{
-        fmt::format("compaction removes the tombstones of '{}' faster than they are read", part.name.topic),
-        fmt::format("`sluice topic alter {} --set delete.retention.ms=1d` keeps them longer", part.name.topic)};
+    return Problem{fmt::format("compaction removes the tombstones of '{}' faster than they are read", part.name.topic),
+                   fmt::format("`sluice topic set {} delete.retention.ms=1d` keeps them longer", part.name.topic)};
   const auto start = subscriber.seek(part.name, Position::start(), timeout_).get();
   if (!start) return broker_problem("cannot read the records", start.error());
   part.next = *start;

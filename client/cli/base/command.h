@@ -65,6 +65,7 @@ struct Example {
 };
 
 /// A word of other tools, and its equivalent here. In a family the equivalent is a verb with its whole path.
+/// At the root it may be a verb with one more word, which counts if that verb refuses the command.
 /// In a verb it is flags, or nothing if the verb does that anyway. The word is accepted, but not shown.
 struct Alias {
   std::string word;
@@ -89,6 +90,7 @@ struct Command {
   std::vector<Foreign> foreign = {};  ///< advice for single words
   std::vector<Alias> aliases = {};
   std::vector<std::string> also = {};  ///< the names in other tools: accepted, but not shown
+  std::string area = {};               ///< its heading in the help of the root
   std::function<int()> run = {};       ///< returns the exit status; empty: the user has to name one of `commands`
 };
 
@@ -119,6 +121,12 @@ inline const Flag* flag_of(const Command& root, const Command& command, std::str
     for (const Flag& flag : from->flags)
       if (is_called(flag, word.substr(0, word.find('=')))) return &flag;
   return nullptr;
+}
+/// Returns the flag that chooses the form of the command's data, or null.
+inline const Flag* output_flag_of(const Command& command) { return flag_of(command, command, "--output"); }
+/// Whether the command starts a program, which then owns standard output.
+inline bool runs_program(const Command& command) {
+  return !command.arguments.empty() && command.arguments.back().name == "COMMAND";
 }
 inline bool takes_value(const Flag& flag) { return !flag.value.empty(); }
 /// Whether the flag may be given more than once, and keeps all values.

@@ -81,8 +81,12 @@ std::string help(const Command& root, const Command& command, std::string_view p
   for (const Argument& argument : command.arguments) entries.push_back({argument.name, argument.help});
   if (!entries.empty()) text += heading("Arguments", colour) + columns(entries);
   entries.clear();
-  for (const Command& sub : command.commands) entries.push_back({sub.name, sub.summary});
-  if (!entries.empty()) text += heading("Verbs", colour) + columns(entries);
+  for (auto sub = command.commands.begin(); sub != command.commands.end(); ++sub) {
+    entries.push_back({sub->name, sub->summary});
+    if (sub + 1 != command.commands.end() && sub[1].area == sub->area) continue;
+    text += heading(sub->area.empty() ? "Verbs" : sub->area, colour) + columns(entries);
+    entries.clear();
+  }
   if (&command != &root && !command.flags.empty())
     text += heading("Flags", colour) + columns(entries_of(command.flags));
   text += heading("Flags of every verb", colour) + columns(entries_of(root.flags));

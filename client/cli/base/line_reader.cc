@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <cerrno>
 
+#include "client/cli/base/typed_input.h"
+
 namespace sluice::cli {
 
 namespace {
@@ -58,7 +60,7 @@ LineReader::Got LineReader::fill() {
     buffer_.resize(before + std::clamp(before, kRead, std::size_t{1} << 20));
     const ssize_t got = read(fd_, buffer_.data() + before, buffer_.size() - before);
     buffer_.resize(before + static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
-    if (got > 0) return Got::line;
+    if (got > 0) return refuses_cut_line(fd_, std::string_view(buffer_).substr(before)) ? Got::cut : Got::line;
     if (got == 0) {
       ended_ = true;
       return Got::line;

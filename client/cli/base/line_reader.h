@@ -12,7 +12,8 @@ namespace sluice::cli {
 
 class LineReader {
  public:
-  enum class Got : std::uint8_t { line, end, interrupted, stopped, too_long, failed };
+  /// `cut`: a terminal has dropped the end of the line.
+  enum class Got : std::uint8_t { line, end, interrupted, stopped, too_long, cut, failed };
 
   /// Reads `fd`, and does not close it. `interrupt_fd` (-1: none) ends the reading as soon as it is readable. While
   /// there is no input, `goes_on` is called a few times a second. If it returns false, the result is `stopped`.

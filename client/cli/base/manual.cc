@@ -1,6 +1,7 @@
 #include "client/cli/base/manual.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "client/cli/base/help.h"
 
@@ -78,8 +79,10 @@ ManualPage whole(const Command& root, const std::string& version) {
   std::string text = heading("sluice", root, version) + bold("sluice") +
                      " \\fIVERB\\fR [\\fIFLAGS\\fR]\n.SH DESCRIPTION\n" + paragraphs(root.details);
   text += ".SH VERBS\n";
-  for (const Command& command : root.commands)
+  for (std::string area; const Command& command : root.commands) {
+    if (std::exchange(area, command.area) != command.area) text += ".SS " + area + "\n";
     text += entry(bold(command.name), command.summary + "; see sluice-" + command.name + "(1)");
+  }
   text += ".SH FLAGS OF EVERY VERB\n" + flags_of(root.flags);
   text +=
       ".SH ENVIRONMENT\n" +

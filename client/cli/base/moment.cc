@@ -178,12 +178,15 @@ Result<From> parse_from(std::string_view text, std::int64_t now_ms) {
   const std::string_view rest = text.substr(back ? 1 : 0);
   const auto offset = all_digits(rest) ? number(rest) : std::nullopt;
   if (!offset)
+    if (const auto moment = rfc3339(text)) return From{From::At::time, *moment};
+  if (!offset)
     return invalid_argument(
-        fmt::format("'{}' is no place to begin at: start, end, an offset, -N for the last N, or @TIME", text));
+        fmt::format("'{}' is no place in a topic: write start, end, an offset, -N for the last N, or @TIME", text));
   return From{back ? From::At::before_end : From::At::offset, *offset};
 }
 
 Result<From> parse_since(std::string_view text, std::int64_t now_ms) {
+  if (same_word(text, "start")) return From{From::At::time, 0};
   if (const auto ago = parse_duration(text)) return From{From::At::time, std::max<std::int64_t>(0, now_ms - *ago)};
   auto moment = parse_moment(text.substr(text.starts_with('@') ? 1 : 0), now_ms);
   if (!moment) return moment.error();

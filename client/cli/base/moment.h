@@ -22,7 +22,7 @@ Result<std::int64_t> parse_duration(std::string_view text);
 /// `2026-11-24T13:00:00.250+01:00`, in the machine's own time zone; with `Z` if that is UTC.
 std::string moment_text(std::int64_t ms);
 
-/// The position where reading begins: `start`, `end`, an offset, `-N` (N records before the end), `@TIME`.
+/// The position where reading begins: `start`, `end`, an offset, `-N` (N records before the end), `@TIME`, or a date.
 struct From {
   enum class At : std::uint8_t { start, end, offset, before_end, time };
   At at = At::start;
@@ -31,7 +31,7 @@ struct From {
 };
 /// Errors: invalid_argument.
 Result<From> parse_from(std::string_view text, std::int64_t now_ms);
-/// The position for `--since`: `5m` ago, or any time. Errors: invalid_argument.
+/// The position for `--since` and `--until`: `start`, `5m` ago, or any time. Errors: invalid_argument.
 Result<From> parse_since(std::string_view text, std::int64_t now_ms);
 /// The same position for all partitions; none if it is an offset within one.
 std::optional<Position> place_in_all(From from);

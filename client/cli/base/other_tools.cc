@@ -61,10 +61,27 @@ Verb find_verb(const Command& root, Words& words) {
   return verb;
 }
 
-/// Whether `name` is a flag for an argument that has no flag here: `--topic orders` is just `orders`.
-bool names_argument(const Command& command, std::string_view name) {
-  return std::ranges::any_of(command.arguments,
-                             [&](const Argument& argument) { return is_among(argument.also, name); });
+/// Returns the argument that other tools give behind this flag, or null: `--topic orders` is just `orders`.
+const Argument* argument_behind(const Command& command, std::string_view word) {
+  const auto found = std::ranges::find_if(command.arguments, [&](const Argument& argument) {
+    return is_among(argument.also, word.substr(0, word.find('=')));
+  });
+  return found == command.arguments.end() ? nullptr : &*found;
+}
+
+/// The number of words of an `-o json` at this place, if the verb lacks that flag or uses it for an offset; otherwise 0.
+std::size_t foreign_json_words(const Command& verb, const Words& words, std::size_t at) {
+  const std::string& word = words[at];
+  const Flag* const flag = flag_of(verb, verb, word.starts_with("-o") ? "-o" : "--output");
+  if (flag != nullptr && flag == output_flag_of(verb)) return 0;
+  if (word == "-ojson" || word == "--output=json") return 1;
+  return (word == "-o" || word == "--output") && at + 1 < words.size() && words[at + 1] == "json" ? 2 : 0;
+}
+
+/// kcat's -f has a format behind it, and that of tail has none.
+bool means_follow(const Command& root, const Command& verb, const Words& words, std::size_t at) {
+  return words[at] == "-f" && flag_of(root, verb, "--follow") != nullptr &&
+         (at + 1 == words.size() || flag_of(root, verb, words[at + 1]) != nullptr);
 }
 
 }  // namespace
@@ -73,25 +90,42 @@ std::vector<std::string> in_our_words(const Command& root, std::vector<std::stri
   const Verb verb = find_verb(root, words);
   if (!verb.command->run) return words;
   Words ours(words.begin(), words.begin() + static_cast<std::ptrdiff_t>(verb.behind));
+  const Command& command = *verb.command;
+  Words files;  // FILE is the last argument, wherever its flag stands
   for (std::size_t at = verb.behind; at < words.size();) {
     const std::string& word = words[at];
-    std::size_t taken = 1;
-    if (word == "--") {
-      taken = words.size() - at;
-    } else if (const Alias* alias = alias_of(*verb.command, word)) {
+    if (const Alias* alias = alias_of(command, word)) {
       std::ranges::move(split(alias->ours), std::back_inserter(ours));
       ++at;
-      continue;
-    } else if (const std::size_t equals = word.find('='); names_argument(*verb.command, word.substr(0, equals))) {
-      if (equals != std::string::npos) ours.push_back(word.substr(equals + 1));
-      if (++at < words.size() && equals == std::string::npos) ours.push_back(words[at++]);
-      continue;
-    } else if (const Flag* flag = flag_of(root, *verb.command, word)) {
-      taken = std::min(words_of(*flag, word), words.size() - at);
+    } else if (const Argument* argument = argument_behind(command, word)) {
+      Words& into = argument->name == "FILE" ? files : ours;
+      const std::size_t equals = word.find('=');
+      if (equals != std::string::npos) into.push_back(word.substr(equals + 1));
+      if (++at < words.size() && equals == std::string::npos) into.push_back(words[at++]);
+    } else if (const std::size_t count = foreign_json_words(command, words, at); count != 0) {
+      ours.emplace_back(output_flag_of(command) != nullptr ? "--output=json" : "--json");
+      at += count;
+    } else if (means_follow(root, command, words, at)) {
+      ours.emplace_back("--follow");
+      ++at;
+    } else {
+      const Flag* flag = flag_of(root, command, word);
+      const std::size_t taken = word == "--" ? words.size() : flag != nullptr ? words_of(*flag, word) : 1;
+      for (const std::size_t end = std::min(at + taken, words.size()); at < end; ++at) ours.push_back(words[at]);
     }
-    for (; taken != 0; --taken) ours.push_back(words[at++]);
   }
+  std::ranges::move(files, std::back_inserter(ours));
   return ours;
+}
+
+std::optional<Words> second_reading(const Command& root, const Command& verb, Words words) {
+  const auto named = std::ranges::find(words, verb.name);
+  if (words.end() - named < 2 || std::ranges::count(words, "--") != 0) return std::nullopt;
+  const Alias* alias = alias_of(root, verb.name + " " + named[1]);
+  if (alias == nullptr) return std::nullopt;
+  const Words ours = split(alias->ours);
+  words.insert(words.erase(named, named + 2), ours.begin(), ours.end());
+  return words;
 }
 
 bool names_kcat_decoder(const std::vector<std::string>& words) {

@@ -7,6 +7,8 @@
 
 #include "client/cli/base/moment.h"
 #include "client/cli/base/other_tools.h"
+#include "client/cli/base/suggestions.h"
+#include "protocol/base/words.h"
 
 namespace sluice::cli {
 namespace {
@@ -73,7 +75,8 @@ std::string as_plain_seconds(const std::string& word, const Flag& flag, const st
 void build(CLI::App& app, const Command& command, const std::string& path, const std::vector<std::string>& words,
            std::vector<Level>& levels) {
   levels.push_back({&command, path, &app});
-  app.set_help_flag();  // --help is a flag of the root's table
+  app.set_help_flag();           // --help is a flag of the root's table
+  app.require_subcommand(0, 1);  // otherwise the value in `produce orders status` would be a second verb
   for (const Flag& flag : command.flags) {
     const std::string names = flag.also.empty() ? flag.name : flag.name + "," + flag.also;
     CLI::Option* option = add_option(app, names, flag.help, flag.into);
@@ -121,30 +124,6 @@ std::string unexpected(const std::vector<std::string>& words) {
   return text;
 }
 
-/// Whether `word` is the flag, possibly with its value: `-K` is also in `-K:`.
-bool is_flag_in(const std::string& flag, const std::string& word) {
-  const bool is_short = flag.size() == 2 && flag[0] == '-';
-  return flag == word.substr(0, is_short ? 2 : word.find('='));
-}
-
-/// Returns advice for words of other tools. The verb's own advice comes first, then that of the root for all verbs.
-std::string instead_of(const Command& root, const Command& command, const std::vector<std::string>& words) {
-  for (const Command* from : {&command, &root})
-    for (const std::string& word : words)
-      for (const Foreign& foreign : from->foreign)
-        if (is_flag_in(foreign.word, word)) return foreign.instead;
-  return "";
-}
-
-/// Returns the long flags that a short one like `-f` may mean, since other tools have short ones.
-std::string long_flags(const Command& command, const std::string& word) {
-  std::string found;
-  if (word.size() < 2 || word[0] != '-' || word[1] == '-') return found;
-  for (const Flag& flag : command.flags)
-    if (flag.name.starts_with("-" + word.substr(0, 2))) found += (found.empty() ? "" : " or ") + flag.name;
-  return found;
-}
-
 /// Returns the command that was named. The levels are listed from the root
 /// down, with a verb behind its family, so it is the last one that was parsed.
 const Level& named(const std::vector<Level>& levels) {
@@ -152,13 +131,6 @@ const Level& named(const std::vector<Level>& levels) {
   for (const Level& level : levels)
     if (level.app->parsed()) found = &level;
   return *found;
-}
-
-std::string needs_verb(const Command& command, const std::string& path, const std::string& unknown) {
-  std::string verbs;
-  for (const Command& sub : command.commands) verbs += (verbs.empty() ? "" : ", ") + sub.name;
-  if (!unknown.empty()) return "`" + path + "` has no verb '" + unknown + "'; it has " + verbs;
-  return "`" + path + "` wants a verb: " + verbs;
 }
 
 /// Whether the user asks for help with a word instead of a verb: `help consume` or `topic help`.
@@ -193,7 +165,8 @@ Parsed explain(const Command& root, int argc, const char* const* argv) {
     } else if (word == "help") {
       names_verb = true;
     } else if (names_verb && !word.starts_with('-') && !parsed.command->commands.empty()) {
-      return {parsed.command, parsed.path, false, needs_verb(*parsed.command, parsed.path, word), {}};
+      return {parsed.command, parsed.path, false, needs_verb(*parsed.command, parsed.path, word),
+              advice_for_words(root, *parsed.command, parsed.path, {word})};
     }
   }
   return parsed;
@@ -232,6 +205,27 @@ std::string missing_before_program(const Command& command, int argc, const char*
   return program != nullptr && behind > std::ssize(**program) ? all[all.size() - 2].name + " is missing before --" : "";
 }
 
+bool json_may_be_for_program(const Level& level, int argc, const char* const* argv) {
+  const auto has = [&](std::string_view word) { return std::find(argv, argv + argc, word) != argv + argc; };
+  return runs_program(*level.command) && level.app->count("COMMAND") != 0 && has("--json") && !has("--");
+}
+
+/// Hands --json on to the verb's own flag. It also counts for a wrong command, whose flags CLI11 may not have stored.
+void take_json_flag(const Command& root, const CLI::App& app, const Level& level, Parsed& parsed) {
+  const Flag* const json = flag_of(root, root, "--json");
+  if (json == nullptr || app.count("--json") == 0) return;
+  bool& wanted = *std::get<bool*>(json->into);
+  if (!parsed.error.empty()) wanted = true;
+  const Flag* const output = output_flag_of(*level.command);
+  if (output == nullptr || !wanted || !parsed.error.empty()) return;
+  std::string& format = *std::get<std::string*>(output->into);
+  if (level.app->count("--output") != 0 && !same_word(format, "json")) {
+    parsed.error = "--json contradicts the format '" + format + "'";
+    parsed.advice = "give one of the two";
+  }
+  format = "json";
+}
+
 Parsed parse_ours(const Command& root, int argc, const char* const* argv) {
   if (asks_for_help(root, argc, argv)) return explain(root, argc, argv);
   CLI::App app;
@@ -261,22 +255,33 @@ Parsed parse_ours(const Command& root, int argc, const char* const* argv) {
   // CLI11 reports an unknown verb together with all words behind it.
   if (const auto rest = app.remaining(true); !error.empty() && !level.command->run && !rest.empty())
     if (!rest.front().starts_with('-')) parsed.error = needs_verb(*level.command, level.path, rest.front());
-  if (const auto rest = app.remaining(true); !rest.empty() && parsed.advice.empty()) {
-    const std::string meant = long_flags(*level.command, rest.front());
-    parsed.advice = instead_of(root, *level.command, rest);
-    if (parsed.advice.empty() && level.command->run)
-      parsed.advice = meant.empty() ? level.command->instead : "flags are written out: " + meant;
+  if (const auto rest = app.remaining(true); !rest.empty() && parsed.advice.empty())
+    parsed.advice = advice_for_words(root, *level.command, level.path, rest);
+  take_json_flag(root, app, level, parsed);
+  if (parsed.error.empty() && json_may_be_for_program(level, argc, argv)) {
+    parsed.error = "the flag for JSON may be meant for the program";
+    parsed.advice = "put -- before the program, so that its flags are not read as ours";
   }
   return parsed;
+}
+
+Parsed parse_typed(const Command& root, const std::vector<std::string>& typed) {
+  const std::vector<std::string> words = in_our_words(root, typed);
+  std::vector<const char*> ours = {root.name.c_str()};
+  for (const std::string& word : words) ours.push_back(word.c_str());
+  return parse_ours(root, static_cast<int>(ours.size()), ours.data());
 }
 
 }  // namespace
 
 Parsed parse(const Command& root, int argc, const char* const* argv) {
-  const std::vector<std::string> typed(argv + std::min(argc, 1), argv + argc), words = in_our_words(root, typed);
-  std::vector<const char*> ours = {root.name.c_str()};
-  for (const std::string& word : words) ours.push_back(word.c_str());
-  Parsed parsed = parse_ours(root, static_cast<int>(ours.size()), ours.data());
+  const std::vector<std::string> typed(argv + std::min(argc, 1), argv + argc);
+  Parsed parsed = parse_typed(root, typed);
+  if (!parsed.error.empty()) {
+    if (const auto other = second_reading(root, *parsed.command, typed)) return parse_typed(root, *other);
+    if (parsed.advice.empty() && parsed.error.ends_with(" is required") && std::ranges::count(typed, "-f") != 0)
+      parsed.advice = instead_of(root, *parsed.command, {"-f"});
+  }
   if (!parsed.help && parsed.command->name == "consume" && names_kcat_decoder(typed)) {
     parsed.error = "-s names the broker here, and not a decoder as in kcat";
     parsed.advice =

@@ -73,11 +73,11 @@ std::string_view advice_for_cause(ErrorCause cause) {
 }
 
 /// Replaces the library's advice, which is for programs, by advice for people.
-std::string advice_for(const Error& error) {
+std::string advice_for(const Error& error, std::string_view verb_path) {
   if (const std::string_view advice = advice_for_cause(error.cause()); !advice.empty()) return std::string(advice);
   switch (error.code) {
     case ErrorCode::unknown_topic: return "`sluice topic list` shows the topics; `sluice topic create NAME` makes one";
-    case ErrorCode::topic_exists: return "`sluice topic describe NAME` shows it, `sluice topic alter NAME` changes it";
+    case ErrorCode::topic_exists: return "`sluice topic describe NAME` shows it, `sluice topic set NAME` changes it";
     case ErrorCode::not_connected:
       return "check that the broker runs there, and that this is its native address (port 4150, unless --native-listen "
              "says otherwise; Kafka's is another one)";
@@ -89,7 +89,7 @@ std::string advice_for(const Error& error) {
     case ErrorCode::not_ready:
       return "`sluice cluster status` shows whether nodes are down; if none is, try again a little later";
     case ErrorCode::too_large:
-      return "send less at once, or raise the limit: `sluice topic alter NAME --set max.message.bytes=BYTES` for one "
+      return "send less at once, or raise the limit: `sluice topic set NAME max.message.bytes=BYTES` for one "
              "message, the broker's kafka.max_request_bytes for a request; `sluice object put` stores a file of any "
              "size, and a message can carry its name";
     case ErrorCode::outcome_unknown:
@@ -97,13 +97,18 @@ std::string advice_for(const Error& error) {
     case ErrorCode::no_responders:
       return "start one: `sluice reply SUBJECT --echo`, or look for a typing error in the subject";
     case ErrorCode::unauthenticated:
-      return "give `sluice login` a valid connection line; on the broker's machine, `sudo sluice auth user add NAME "
+      return "give `sluice login` a valid connection line; on the broker's machine, `sudo sluice auth user create NAME "
              "--admin | sluice login` makes one";
     case ErrorCode::unauthorized:
       return "ask an administrator for the right; `sluice auth status` shows who you are, and what was denied";
     case ErrorCode::invalid_setting: return "`sluice topic describe NAME --settings` lists the settings of a topic";
-    default: return std::string(error.advice());
+    default: break;
   }
+  // The reader has the message already, so a pointer to it is no advice.
+  const std::string_view advice = error.advice();
+  if (advice.empty() || advice == "see the message" || error.code == ErrorCode::invalid_argument)
+    return fmt::format("`{} --help` explains the command", verb_path);
+  return std::string(advice);
 }
 
 /// Whether the packaged broker's socket can be opened, or may be there in a moment.
@@ -219,11 +224,12 @@ std::optional<Client> Session::connect(std::string name, std::string cache_dir) 
   }
   const Error& why = client.error();
   if (why.code == ErrorCode::invalid_argument) {
-    complain(why.message, form == native::BrokerForm::address ? "--broker takes HOST or HOST:PORT"
-                                                              : "`sluice auth user add NAME` prints a connection line");
+    complain(why.code, why.message,
+             form == native::BrokerForm::address ? "--broker takes HOST or HOST:PORT"
+                                                 : "`sluice auth user create NAME` prints a connection line");
   } else if (by_socket) {
     refused_ = why.code == ErrorCode::unauthenticated ? kUnauthenticated : kDone;
-    complain("cannot open the admin socket: " + why.message,
+    complain(why.code, "cannot open the admin socket: " + why.message,
              refused_ == kDone ? "check that the broker runs, and that this is its data directory"
                                : "run the command as root, or as the owner of the data directory");
   } else {
@@ -235,23 +241,44 @@ std::optional<Client> Session::connect(std::string name, std::string cache_dir) 
 int Session::complain(std::string_view attempt, const Error& error) const {
   if (error.code == ErrorCode::unauthenticated) refused_ = kUnauthenticated;
   if (error.code == ErrorCode::unauthorized) refused_ = kUnauthorized;
-  const std::string at = broker_text_.empty() ? "" : fmt::format("\n  broker: {}", broker_text_);
-  say(fmt::format("sluice: {}: {}{}\n  next:   {}\n", attempt, error.message, at, advice_for(error)));
+  return complain(error.code, fmt::format("{}: {}", attempt, error.message), advice_for(error, verb_path));
+}
+
+int Session::complain(ErrorCode code, std::string_view problem, std::string_view advice) const {
+  report({error_name(code), problem, advice, broker_text_});
   return kFailed;
 }
 
 int Session::complain(std::string_view problem, std::string_view advice) const {
-  const std::string at = broker_text_.empty() ? "" : fmt::format("\n  broker: {}", broker_text_);
-  say(fmt::format("sluice: {}{}\n  next:   {}\n", problem, at, advice));
+  report({"failed", problem, advice, broker_text_});
   return kFailed;
 }
 
 int Session::misused(std::string_view problem, std::string_view advice) const {
-  say(fmt::format("sluice: {}\n  next:   {}\n", problem, advice));
+  report({"usage", problem, advice});
   return kUsage;
 }
 
-int Session::print(std::string_view text) const {
+void Session::report(const Complaint& complaint) const { say(complaint_lines(complaint, options.json)); }
+
+int Session::done(std::string_view text) const {
+  if (!options.json) return write(text);
+  outcome().text += text;
+  return kDone;
+}
+
+int Session::skipped(std::string_view name) const {
+  outcome().skipped.emplace_back(name);
+  if (terminal.err)
+    note(fmt::format("'{}' {}", visible(name), options.if_missing ? "was there already" : "was not there"));
+  return kDone;
+}
+
+int Session::print_outcome() const { return options.json && outcome_ ? write(outcome_line(*outcome_)) : kDone; }
+
+int Session::print(std::string_view text) const { return lacks_json ? done(text) : write(text); }
+
+int Session::write(std::string_view text) const {
   Output output;
   output.write(text);
   output.flush();
@@ -261,7 +288,7 @@ int Session::print(std::string_view text) const {
 }
 
 void Session::note(std::string_view text) const {
-  std::string line = fmt::format("sluice: {}\n", text);
+  std::string line = note_line(text, options.json);
   if (take_note) return take_note(std::move(line));
   say(line);
 }

@@ -11,6 +11,7 @@
 
 #include "client/agent/notes.h"
 #include "client/cli/base/broker_choice.h"
+#include "client/cli/base/reports.h"
 #include "client/cli/base/terminal.h"
 
 namespace sluice::cli {
@@ -23,13 +24,17 @@ struct GlobalOptions {
   double timeout_s = 30;
   bool verbose = false;
   bool help = false, version = false;
+  bool json = false;                           ///< --json: errors, notes and outcomes are JSON, too
+  bool if_missing = false, if_exists = false;  ///< flags of the verbs that create and delete
 };
 
 class Session final : public agent::Notes {
  public:
   GlobalOptions options;
-  bool administers = false;  ///< connect() uses the admin socket if no broker is named, and waits for a socket
-  bool warns = false;        ///< the library's warnings go to stderr
+  std::string verb_path = "sluice";  ///< the words of the running verb, for advice
+  bool lacks_json = false;           ///< the verb has no JSON of its own, so print() is done()
+  bool administers = false;          ///< connect() uses the admin socket if no broker is named, and waits for a socket
+  bool warns = false;                ///< the library's warnings go to stderr
   /// If it is set, it gets the lines of note() in the place of stderr, on any thread. Set it before connect().
   std::function<void(std::string)> take_note;
   const Terminal terminal = Terminal::look();
@@ -51,10 +56,17 @@ class Session final : public agent::Notes {
   /// Problems and notes go to stderr.
   int complain(std::string_view attempt, const Error& error) const override;
   int complain(std::string_view problem, std::string_view advice) const override;
+  int complain(ErrorCode code, std::string_view problem, std::string_view advice) const override;
   /// The same for wrong usage. Returns kUsage.
   int misused(std::string_view problem, std::string_view advice) const;
   /// Writes data to standard output, and reports a failure. Returns the exit status.
   int print(std::string_view text) const;
+  /// Ends a change that has no JSON of its own, and prints `text`. Returns the exit status.
+  int done(std::string_view text = {}) const;
+  /// Says that --if-missing or --if-exists has left a thing alone. Returns kDone.
+  int skipped(std::string_view name) const;
+  /// With --json, prints the outcome that done() and skipped() have collected. Returns the exit status.
+  int print_outcome() const;
   void note(std::string_view text) const override;
   /// Whether a destructive verb may continue: --yes was given, or the user agrees. If not, it has reported the reason.
   bool may_destroy(bool yes, std::string_view question) const;
@@ -64,8 +76,13 @@ class Session final : public agent::Notes {
   std::optional<Client> connect_to_members(const BrokerChoice& lost, std::string_view fault, std::string name,
                                            std::string cache_dir);
 
+  int write(std::string_view text) const;
+  void report(const Complaint& complaint) const;
+  VerbOutcome& outcome() const { return outcome_ ? *outcome_ : outcome_.emplace(); }
+
   std::string broker_text_;
-  mutable std::atomic<int> refused_ = kDone;  ///< the exit status for the last refusal that was reported
+  mutable std::optional<VerbOutcome> outcome_;  ///< only the verb's own thread uses it
+  mutable std::atomic<int> refused_ = kDone;    ///< the exit status for the last refusal that was reported
 };
 
 /// Reports to people when the connection is lost and when it is back, for verbs that wait for it.

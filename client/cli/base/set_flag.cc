@@ -9,10 +9,10 @@
 namespace sluice::cli {
 
 std::optional<Setting> topic_setting_of(const Session& session, const std::string& text) {
-  constexpr std::string_view kExample = "for example --set retention.ms=3d --set retention.bytes=1GiB";
+  constexpr std::string_view kExample = "for example retention.ms=3d or retention.bytes=1GiB";
   const std::size_t equals = text.find('=');
   if (equals == 0 || equals == std::string::npos) {
-    session.misused(fmt::format("--set takes NAME=VALUE, not '{}'", visible(text)), kExample);
+    session.misused(fmt::format("a setting is NAME=VALUE, not '{}'", visible(text)), kExample);
     return std::nullopt;
   }
   const std::string name = text.substr(0, equals), typed = text.substr(equals + 1);

@@ -45,13 +45,15 @@ std::string config_json(const nlohmann::ordered_json& json, int indent) {
 int complain_of_config(const Session& session, std::string_view attempt, const Error& error) {
   const std::string problem = fmt::format("{}: {}", attempt, visible(error.message));
   switch (error.code) {
-    case ErrorCode::too_large: return session.complain(problem, "write less at once; keep large files elsewhere");
-    case ErrorCode::limit_reached: return session.complain(problem, "remove keys that nobody needs");
+    case ErrorCode::too_large:
+      return session.complain(error.code, problem, "write less at once; keep large files elsewhere");
+    case ErrorCode::limit_reached: return session.complain(error.code, problem, "remove keys that nobody needs");
     case ErrorCode::conflict:
-      return session.complain(problem, "somebody else has just changed it; run the command again");
+      return session.complain(error.code, problem, "somebody else has just changed it; run the command again");
     case ErrorCode::timed_out:
     case ErrorCode::connection_lost:
-      return session.complain(problem, "try again; `sluice config history` shows whether a change was made");
+      return session.complain(error.code, problem,
+                              "try again; `sluice config history` shows whether a change was made");
     default: return session.complain(attempt, error.with_message(visible(error.message)));
   }
 }

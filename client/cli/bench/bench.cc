@@ -81,7 +81,7 @@ Command produce_kind(Session& session) {
   add(verb.flags, topic_flags(given));
   verb.flags.push_back(output_flag(given->output));
   verb.examples = {{"sluice bench produce --size 1024", "the most that goes in"},
-                   {"sluice bench produce --rate 10000 --output json", "latencies at 10,000 a second, for a program"}};
+                   {"sluice bench produce --rate 10000 --json", "latencies at 10,000 a second, for a program"}};
   return verb;
 }
 

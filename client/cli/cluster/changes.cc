@@ -20,7 +20,8 @@ struct ChangesOptions {
 };
 
 Result<std::int64_t> limit_in_time(std::string_view text) {
-  return text == "start" ? 0 : parse_moment(text.substr(text.starts_with('@') ? 1 : 0), wall_ms());
+  if (auto moment = parse_moment(text, wall_ms())) return moment;  // 0 is a time here, and no age
+  return parse_since(text, wall_ms()).transform([](From place) { return place.value; });
 }
 
 std::string changes_json(const std::vector<broker::Change>& changes) {
@@ -47,7 +48,7 @@ int list_changes(Session& session, const ChangesOptions& given) {
   const auto from = limit_in_time(given.from), to = given.to ? limit_in_time(*given.to) : INT64_MAX;
   if (!from || !to)
     return session.misused((from ? to : from).error().message,
-                           "for example --from @-2h, --from @2026-12-22T12:00Z or --from start");
+                           "for example --since 2h, --since 2026-12-22T12:00Z or --since start");
   const auto client = session.connect();
   if (!client) return kFailed;
   std::vector<broker::Change> changes;
@@ -62,13 +63,13 @@ int list_changes(Session& session, const ChangesOptions& given) {
   }
   if (denied == broker::kChangeFeeds.size())
     return session.complain(
-        "you may read none of the topics that have the changes",
+        ErrorCode::unauthorized, "you may read none of the topics that have the changes",
         "ask an administrator. Read on `_cluster` shows topics and nodes; `_config` has the settings of all services");
   if (denied > 0) session.note("some kinds of changes are left out, because you may not read their topics");
   std::ranges::sort(changes, {},
                     [](const broker::Change& one) { return std::tie(one.time_ms, one.table, one.offset); });
   if (given.output == "json") return session.print(changes_json(changes));
-  if (changes.empty()) session.note("there is no change in that time; --from start shows all");
+  if (changes.empty()) session.note("there is no change in that time; --since start shows all");
   std::string text;
   for (const broker::Change& one : changes)
     text += fmt::format("{}  {}  {}{}\n", moment_text(one.time_ms),
@@ -99,10 +100,10 @@ Command changes_verb(Session& session) {
   verb.name = "changes";
   verb.summary = "list who changed topics, settings, rights and services, the oldest first";
   verb.details = {"Values are cut to 512 bytes; `sluice config history` has whole ones. A secret is never shown."};
-  verb.flags = {{"--from", "TIME", "start, or @TIME as for `sluice consume` [@-1d]", &given->from},
-                {"--to", "TIME", "the last time to show [now]", &given->to},
+  verb.flags = {{"--since", "TIME", "5m, 2h or 1d ago, a time, or start [1d]", &given->from},
+                {"--until", "TIME", "the last time to show [now]", &given->to},
                 output_flag(given->output)};
-  verb.examples = {{"sluice changes --from @-2h", "what changed before it broke"}};
+  verb.examples = {{"sluice changes --since 2h", "what changed before it broke"}};
   verb.run = [given, &session] { return list_changes(session, *given); };
   return verb;
 }

@@ -99,7 +99,8 @@ int close_connection(Session& session, const ClientVerbOptions& given) {
   const std::string attempt = fmt::format("cannot close '{}'", visible(given.id));
   const auto closed = client->admin().close_connection(given.id, session.timeout()).get();
   if (!closed && closed.error().code == ErrorCode::not_found)
-    return session.complain(attempt + ": " + closed.error().message, "`sluice client list` shows the ids");
+    return session.complain(closed.error().code, attempt + ": " + closed.error().message,
+                            "`sluice client list` shows the ids");
   if (!closed) return session.complain(attempt, closed.error());
   if (session.terminal.err) session.note("the connection is closed; its client may connect again");
   return kDone;
@@ -109,7 +110,6 @@ Command client_list_verb(Session& session) {
   auto given = std::make_shared<ClientVerbOptions>();
   Command verb;
   verb.name = "list";
-  verb.also = {"ls"};
   verb.summary = "list the connections of native and Kafka clients at all nodes";
   verb.details = {
       "An id begins with the connection's node. IN is received by the node, and OUT is sent. The rates cover the last "

@@ -171,6 +171,8 @@ int change_node(Session& session, const ClusterOptions& given, bool removes) {
   const auto changed =
       (removes ? admin.remove_node(node, session.timeout()) : admin.drain_node(node, !given.end, session.timeout()))
           .get();
+  if (!changed && changed.error().code == ErrorCode::not_found && session.options.if_exists)
+    return session.skipped(std::to_string(node));
   if (!changed)
     return session.complain(fmt::format("cannot {} node {}", removes ? "remove" : "drain", node), changed.error());
   if (removes) {
@@ -277,6 +279,8 @@ Command node_verbs(Session& session) {
 
   Command family;
   family.name = "node";
+  family.also = {"nodes"};
+  family.aliases = {{"list", "cluster status"}, {"ls", "cluster status"}};
   family.summary = "drain or remove a node, or change its log level";
   family.commands = {std::move(drain), std::move(remove), node_log_level_verb(session)};
   family.examples = {{"sluice node drain 2", "move its leaders away"}};

@@ -93,7 +93,8 @@ int open_console(Session& session, bool only_prints) {
     token = std::move(*issued);
   } else if (access->requires_login) {
     session.note(
-        "the admin socket has no token for the console; `sudo sluice auth user add NAME --admin | sluice login` gives "
+        "the admin socket has no token for the console; `sudo sluice auth user create NAME --admin | sluice login` "
+        "gives "
         "you a login");
   }
   const bool has_display = !only_prints && !needs_tunnel &&

@@ -21,7 +21,9 @@ struct ContextOptions {
   bool use = false, yes = false;
 };
 
-Error no_context(const std::string& name) { return invalid_argument(fmt::format("there is no context '{}'", name)); }
+Error no_context(const std::string& name) {
+  return {ErrorCode::not_found, fmt::format("there is no context '{}'", name)};
+}
 
 /// Warns users who choose a context while SLUICE_BROKER is set, since the variable takes precedence.
 int chosen(const Session& session, int status) {
@@ -33,7 +35,9 @@ int chosen(const Session& session, int status) {
 }
 
 int changed(const Session& session, const Result<void>& outcome, const std::string& done) {
-  if (!outcome) return session.complain(outcome.error().message, "`sluice context list` shows those that there are");
+  if (!outcome)
+    return session.complain(outcome.error().code, outcome.error().message,
+                            "`sluice context list` shows those that there are");
   if (session.terminal.err) session.note(done);
   return kDone;
 }
@@ -65,13 +69,16 @@ int add(Session& session, const ContextOptions& given) {
   const auto broker = stored_form(given.broker);
   if (!broker)
     return session.misused(broker.error().message, "write HOST or HOST:PORT, several by commas; or file:PATH");
-  bool in_use = false;
+  bool in_use = false, stays = false;
   auto outcome = change_contexts([&](Contexts& contexts) -> Result<void> {
+    stays = session.options.if_missing && contexts.brokers.contains(given.name);
+    if (stays) return {};
     if (auto set = contexts.set(given.name, *broker); !set) return set;
     if (given.use || contexts.current.empty()) contexts.current = given.name;
     in_use = contexts.current == given.name;
     return {};
   });
+  if (outcome && stays) return session.skipped(given.name);
   const int status =
       changed(session, outcome, fmt::format("'{}' is {}{}", given.name, given.broker, in_use ? ", and in use" : ""));
   return in_use ? chosen(session, status) : status;
@@ -97,6 +104,8 @@ int remove(Session& session, const ContextOptions& given) {
     if (all.current == given.name) all.current.clear();
     return {};
   });
+  if (!outcome && outcome.error().code == ErrorCode::not_found && session.options.if_exists)
+    return session.skipped(given.name);
   return changed(session, outcome, fmt::format("'{}' is removed", given.name));
 }
 
@@ -114,7 +123,7 @@ int list(Session& session, const ContextOptions& given) {
   for (const auto& [name, broker] : contexts->brokers)
     rows.push_back({name == contexts->current ? "*" : "", name, broker});
   if (rows.empty()) {
-    if (session.terminal.err) session.note("there is none; `sluice context add NAME HOST:PORT` makes one");
+    if (session.terminal.err) session.note("there is none; `sluice context create NAME HOST:PORT` makes one");
     return kDone;
   }
   return session.print(table({{""}, {"NAME"}, {"BROKER"}}, rows, session.terminal.colour_out));
@@ -140,13 +149,14 @@ Command context_verbs(Session& session) {
       "Contexts are kept in $XDG_CONFIG_HOME/sluice/contexts.json, or below ~/.config. --context NAME takes one for a "
       "single command; SLUICE_BROKER goes before the one in use. `sluice login` adds a context with a secret."};
   auto given = std::make_shared<ContextOptions>();
-  Command added = verb_of("add", "note a broker under a name, or another broker under that name", session, add, given);
+  Command added =
+      verb_of("create", "note a broker under a name, or another broker under that name", session, add, given);
   added.arguments = {{"NAME", "letters, digits, '.', '_', '-'", &given->name},
                      {"BROKER", "HOST[:PORT], several by commas; file:PATH; a data directory; a line without a secret",
                       &given->broker}};
   added.flags = {{"--use", "", "and use it from now on; the first one is used anyway", &given->use}};
   added.examples = {
-      {"sluice context add staging broker.staging.example --use", "the broker of every command from now on"}};
+      {"sluice context create staging broker.staging.example --use", "the broker of every command from now on"}};
   given = std::make_shared<ContextOptions>();
   Command used = verb_of("use", "use a context from now on", session, use, given);
   used.also = {"select", "set"};
@@ -154,15 +164,13 @@ Command context_verbs(Session& session) {
   used.examples = {{"sluice context use staging", "every command goes there"}};
   given = std::make_shared<ContextOptions>();
   Command listed = verb_of("list", "list the contexts; * is in use", session, list, given);
-  listed.also = {"ls"};
   listed.flags = {output_flag(given->output)};
   listed.examples = {{"sluice context list", "which are there, and which is in use"}};
   given = std::make_shared<ContextOptions>();
-  Command removed = verb_of("remove", "forget a context", session, remove, given);
-  removed.also = {"rm", "delete"};
+  Command removed = verb_of("delete", "forget a context", session, remove, given);
   removed.arguments = {{"NAME", "one that was added", &given->name, true, Completes::contexts}};
   removed.flags = {{"--yes", "", "do not ask", &given->yes}};
-  removed.examples = {{"sluice context remove staging --yes", "without a question"}};
+  removed.examples = {{"sluice context delete staging --yes", "without a question"}};
   family.commands = {std::move(added), std::move(used), std::move(listed), std::move(removed)};
   return family;
 }

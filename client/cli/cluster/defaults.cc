@@ -16,7 +16,7 @@ namespace sluice::cli {
 namespace {
 
 struct DefaultsOptions {
-  std::vector<std::string> set, unset;
+  std::vector<std::string> set, settings, unset;
   std::string output = "table";
   bool yes = false, dry_run = false;
 };
@@ -75,7 +75,7 @@ int run_defaults(Session& session, const DefaultsOptions& given) {
   if (changed && !given.dry_run) changed = admin.alter_topic_defaults(changes, false, session.timeout()).get();
   if (!changed) return session.complain("cannot change the defaults for topics", changed.error());
   if (session.terminal.err) session.note(given.dry_run ? "the defaults could be changed" : "the defaults are changed");
-  return kDone;
+  return session.done();
 }
 
 }  // namespace
@@ -88,6 +88,7 @@ Command cluster_defaults_verb(Session& session) {
   verb.details = {
       "A default applies at once to each topic without a value of its own, on all nodes. A lower retention asks first. "
       "`sluice changes` has the history."};
+  verb.arguments = {{"NAME=VALUE", "new defaults [show them]", &given->settings, false}};
   verb.flags = {
       known_as("-c,--config,--add-config", {"--set", "NAME=VALUE", "a default, as often as needed", &given->set}),
       known_as("--delete-config", {"--unset", "NAME", "back to the built-in default", &given->unset}),
@@ -95,8 +96,11 @@ Command cluster_defaults_verb(Session& session) {
       known_as("-y", {"--yes", "", "do not ask", &given->yes}),
       output_flag(given->output)};
   verb.examples = {{"sluice cluster defaults", "what can be set"},
-                   {"sluice cluster defaults --set retention.ms=30d", "keep records for 30 days"}};
-  verb.run = [given, &session] { return run_defaults(session, *given); };
+                   {"sluice cluster defaults retention.ms=30d", "keep records for 30 days"}};
+  verb.run = [given, &session] {
+    given->set.insert(given->set.end(), given->settings.begin(), given->settings.end());
+    return run_defaults(session, *given);
+  };
   return verb;
 }
 

@@ -35,7 +35,8 @@ int show_log_levels(const Session& session, const Admin& admin, const LogLevelOp
                     one.until_ms == 0 ? "-" : moment_text(one.until_ms)});
   }
   if (given.node && rows.empty())
-    return session.complain(fmt::format("there is no node {}", *given.node), "`sluice cluster status` lists the nodes");
+    return session.complain(ErrorCode::not_found, fmt::format("there is no node {}", *given.node),
+                            "`sluice cluster status` lists the nodes");
   return session.print(given.output == "json" ? json.dump(2) + "\n"
                                               : table({{"NODE", true}, {"LEVEL"}, {"UNTIL"}}, std::move(rows),
                                                       session.terminal.colour_out));
@@ -64,7 +65,7 @@ int run_log_level(Session& session, const LogLevelOptions& given) {
   session.note(given.level ? fmt::format("node {} has the log level {} {}", node, *given.level,
                                          given.lasts ? "for " + *given.lasts : "until --end")
                            : fmt::format("node {} logs by its setting", node));
-  return kDone;
+  return session.done();
 }
 
 }  // namespace

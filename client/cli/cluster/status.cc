@@ -85,8 +85,7 @@ std::string status_problems_text(const ProblemReport& report) {
       text += headed_paragraph("NOTICE   ", one.text) + headed_paragraph("  next:  ", one.advice);
     else
       text += problem_paragraphs({one.code, one.severity == "error", one.text, one.advice});
-  if (left_out > 0)
-    text += fmt::format("`--output json` shows {} of these kinds.\n", count_of(left_out, "more problem"));
+  if (left_out > 0) text += fmt::format("`--json` shows {} of these kinds.\n", count_of(left_out, "more problem"));
   if (!report.complete) text += "The broker lacks some figures or has cut the list, so problems may be missing.\n";
   return text;
 }
@@ -290,7 +289,7 @@ Command status_verb(Session& session) {
       "(`sluiced --metrics-listen`)."};
   verb.flags = {output_flag(given->output)};
   verb.examples = {{"sluice status", "version, topics, disk, memory, journal, connections, and what is wrong"},
-                   {"sluice status --output json | jq -r '.problems[].code'", "what is wrong, for a program"},
+                   {"sluice status --json | jq -r '.problems[].code'", "what is wrong, for a program"},
                    {"sluice status --timeout 5 >/dev/null || echo look", "in a script"}};
   verb.run = [given, &session] { return status(session, *given); };
   return verb;

@@ -25,13 +25,14 @@ std::optional<std::string> ConfigScope::layer(const Session& session) const {
 Command config_verbs(Session& session) {
   Command family;
   family.name = "config";
+  family.also = {"settings"};
   family.summary = "keep the configuration of services, with who changed it and why";
   family.details = {
       "A setting can have a value in four layers: for all services, for all services with a profile, for one service, "
       "and for one service with a profile. The later layer wins. A service gets the profile that is named like the "
       "broker's environment (`sluiced --environment`), unless it asks for another.",
       "Clients of Consul and Spring see the same settings as keys, such as config/orders,prod/db.pool. The broker's "
-      "own settings are those of `sluiced --help`, and a topic's are in `sluice topic alter`."};
+      "own settings are those of `sluiced --help`, and a topic's are in `sluice topic set`."};
   family.examples = {{"sluice config set db.pool=64 --service orders --comment 'black friday'", "change a setting"},
                      {"sluice config get --service orders", "everything that the service gets"},
                      {"sluice config history db.pool", "who changed it, when and why"}};

@@ -3,8 +3,11 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "client/cli/base/errors.h"
 #include "client/cli/config/config_text.h"
@@ -14,6 +17,16 @@ namespace sluice::cli {
 /// The error's subject is the number of the line.
 inline Error line_error(std::size_t number, std::string_view why) {
   return invalid_argument(fmt::format("line {} {}", number, why)).with_detail({.subject = std::to_string(number)});
+}
+
+/// The lines of a text that show that it comes from a web page, each with its cure. A parser's error does not name that cause.
+inline std::vector<std::pair<std::size_t, std::string>> marks_of_pasting(std::string_view text) {
+  std::vector<std::pair<std::size_t, std::string>> marks;
+  for (const auto& [mark, cure] : {std::pair("\u00a0", "has a no-break space; type a plain one"),
+                                   std::pair("```", "has the ``` of Markdown; remove it")})
+    if (const std::size_t at = text.find(mark); at != std::string_view::npos)
+      marks.emplace_back(static_cast<std::size_t>(std::ranges::count(text.substr(0, at), '\n')) + 1, cure);
+  return marks;
 }
 
 /// One warning for all settings that give the same reason for doubt.

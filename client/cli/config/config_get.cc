@@ -26,7 +26,7 @@ using nlohmann::ordered_json;
 
 struct ConfigReadOptions {
   ConfigScope scope;
-  std::optional<std::string> name;
+  std::optional<std::string> name, fallback;
   std::string output = "table";
   std::vector<std::string> allowed_variables;
 };
@@ -35,6 +35,9 @@ struct ConfigReadOptions {
 template <class Use>
 int with_config(Session& session, const ConfigReadOptions& given, bool follow, Use use) {
   if (!given.scope.layer(session)) return kUsage;
+  if (given.fallback && !given.name)
+    return session.misused("--default needs the name of a setting",
+                           "for example `sluice config get db.pool --default 8`");
   if (given.name == "") return session.misused("the name is empty", "give a name, or none for all settings");
   auto client = session.connect();
   if (!client) return kFailed;
@@ -47,7 +50,7 @@ int with_config(Session& session, const ConfigReadOptions& given, bool follow, U
 
 int complain_of_missing(const Session& session, const Config& config, const std::string& name) {
   return session.complain(
-      visible(config.get(name).error().message),
+      ErrorCode::not_found, visible(config.get(name).error().message),
       fmt::format("`sluice config history {}` shows where it has had one", shell_word(visible(name))));
 }
 
@@ -62,6 +65,7 @@ ordered_json entry_json(const ConfigEntry& entry) {
   json.update({{"key", entry.key},
                {"revision", entry.revision},
                {"time", moment_text(entry.changed_ms)},
+               {"time_ms", entry.changed_ms},
                {"by", entry.by},
                {"from", entry.from},
                {"comment", entry.comment}});
@@ -78,7 +82,12 @@ int print_variables(const Session& session, const ConfigReadOptions& given, cons
 int print_settings(const Session& session, const ConfigReadOptions& given, const Config& config) {
   std::vector<ConfigEntry> entries = config.entries();
   if (given.name) {
-    const auto entry = config.find(*given.name);
+    auto entry = config.find(*given.name);
+    if (!entry && given.fallback) {
+      entry.emplace();
+      entry->name = setting_name(*given.name);
+      entry->value = *given.fallback;
+    }
     if (!entry) return complain_of_missing(session, config, *given.name);
     if (given.output == "table")
       return session.print(for_output(session, entry->value) + (entry->value.ends_with('\n') ? "" : "\n"));
@@ -232,6 +241,8 @@ Command config_get_verb(Session& session) {
       "such as PATH or NODE_OPTIONS, are left out."};
   verb.flags.push_back(known_as(
       "-o", {"--output,--format", "FORMAT", "table, json or env [table]", &given->output, {"table", "json", "env"}}));
+  verb.flags.push_back(
+      {"--default", "VALUE", "print this if NAME has no value; an outage is still an error", &given->fallback});
   verb.flags.push_back({"--allow-variable", "NAME",
                         "env prints this variable, although it can load code; the flag may be repeated",
                         &given->allowed_variables});

@@ -122,8 +122,13 @@ class HistoryWriter {
                        visible(change.comment));
   }
   static std::string as_json(const PastChange& change, const std::optional<std::string>& before, bool known) {
-    ordered_json json = {{"revision", change.revision}, {"time", moment_text(change.time_ms)}, {"by", change.by},
-                         {"from", change.from},         {"comment", change.comment},           {"key", change.key}};
+    ordered_json json = {{"revision", change.revision},
+                         {"time", moment_text(change.time_ms)},
+                         {"time_ms", change.time_ms},
+                         {"by", change.by},
+                         {"from", change.from},
+                         {"comment", change.comment},
+                         {"key", change.key}};
     if (known) put_bytes(json, "before", before);
     put_bytes(json, "after", change.value);
     std::string text = config_json(json, -1);
@@ -214,7 +219,8 @@ int roll_back(Session& session, const HistoryOptions& given) {
   const auto present = client->admin().read_config(choice.layers, session.timeout()).get();
   if (!present) return complain_of_config(session, "cannot read the configuration", present.error());
   if (to > present->revision)
-    return session.complain(fmt::format("there is no revision {}; the latest one is {}", to, present->revision),
+    return session.complain(ErrorCode::not_found,
+                            fmt::format("there is no revision {}; the latest one is {}", to, present->revision),
                             "`sluice config history` shows the revisions");
   auto earlier = values_at(session, *client, choice, to);
   if (!earlier) return complain_of_config(session, "cannot read the history", earlier.error());
@@ -223,7 +229,8 @@ int roll_back(Session& session, const HistoryOptions& given) {
                                         visible(*earlier->unknown), to),
                             "choose a later revision, name other settings, or set the value");
   if (!given.names.empty() && !earlier->any_chosen)
-    return session.complain(fmt::format("the history of {} has no such setting", given.all ? "the keys" : *layer),
+    return session.complain(ErrorCode::not_found,
+                            fmt::format("the history of {} has no such setting", given.all ? "the keys" : *layer),
                             "check the name, --service and --profile with `sluice config history`");
   std::vector<ConfigWrite> writes;
   std::vector<std::string> keys;

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "client/cli/base/whole_file.h"
+#include "client/cli/config/config_doubt.h"
 #include "client/cli/config/config_folder.h"
 #include "client/cli/config/config_set.h"
 #include "client/cli/config/config_text.h"
@@ -131,6 +132,8 @@ class Importing {
                                "name a file or a folder, or - for standard input");
     if (is_folder_ && trim_saved_text(without_byte_order_mark(*text)).empty()) return kDone;
     auto file = parse_config_file(*text, source.path, given_.input_format);
+    if (!file)
+      for (const auto& [line, cure] : marks_of_pasting(*text)) note(source.path, line_error(line, cure).message);
     if (!file)
       return refuse(source.path, file.error().message,
                     "give YAML, JSON, a .env file, a .properties file, or the output of `consul kv export`; "

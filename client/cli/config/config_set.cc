@@ -126,7 +126,7 @@ int set_settings(Session& session, const ConfigSetOptions& given, bool remove) {
       auto bytes = read_whole_file(path, kMostSettingBytes);
       if (!bytes)
         return session.complain(fmt::format("cannot read {}: {}", visible(path), bytes.error().message),
-                                "name a file of up to 512 KiB behind the @, or - for standard input");
+                                "name a file of up to 512 KiB, or - for standard input");
       writes.push_back({name, std::move(*bytes)});
     } else {
       return session.misused(fmt::format("'{}' is not NAME=VALUE", value_text(*word)), example);
@@ -227,12 +227,25 @@ Command config_set_verb(Session& session) {
       R"(json is {"revision", "changed": [KEY]}.)",
       "The two words NAME @FILE take the bytes of a file, and NAME @- those of standard input. NAME=@TEXT stores that "
       "text."};
+  auto file = std::make_shared<std::optional<std::string>>();
+  verb.flags.push_back({"--file",
+                        "PATH",
+                        "the value of one NAME is the bytes of this file; - is standard input",
+                        file.get(),
+                        {},
+                        Completes::files});
   verb.arguments = {{"NAME=VALUE", "the settings; or NAME @FILE", &given->words}};
   verb.examples = {
       {"sluice config set log.level=info", "for all services"},
-      {"sluice config set tls.cert @cert.pem --service orders", "the content of a file"},
+      {"sluice config set tls.cert --file cert.pem --service orders", "the content of a file"},
       {"sluice config set db.pool=64 db.host=db-2 --service orders --profile prod", "for one, in production"}};
-  verb.run = [given, &session] { return set_settings(session, *given, false); };
+  verb.run = [given, file, &session] {
+    if (*file && (given->words.size() != 1 || given->words[0].find('=') != std::string::npos))
+      return session.misused("--file needs one NAME without a value",
+                             "for example `sluice config set cert --file cert.pem`");
+    if (*file) given->words.push_back("@" + **file);
+    return set_settings(session, *given, false);
+  };
   return verb;
 }
 

@@ -34,14 +34,16 @@ Argument webhook_argument(std::string& into) {
 }
 
 int complain_of_missing(const GatewaySet& set, std::string_view what, const std::string& name) {
+  if (set.session.options.if_exists) return set.session.skipped(name);
   return set.session.complain(
-      fmt::format("there is no {} '{}'", what, visible(name)),
+      ErrorCode::not_found, fmt::format("there is no {} '{}'", what, visible(name)),
       fmt::format("{} shows those that you may read", set.command(fmt::format("{} list", what))));
 }
 
 int complain_of_existing(const GatewaySet& set, std::string_view what, const std::string& name) {
+  if (set.session.options.if_missing) return set.session.skipped(name);
   return set.session.complain(
-      fmt::format("the {} '{}' exists", what, name),
+      ErrorCode::name_taken, fmt::format("the {} '{}' exists", what, name),
       set.command(fmt::format("{} set", what), name) + " changes it" +
           (what == "webhook" ? fmt::format(", and {} prints its secret", set.command("webhook secret", name)) : ""));
 }
@@ -51,7 +53,7 @@ int complain_of_unreadable(const GatewaySet& set, std::string_view what, const s
   return set.session.complain(
       fmt::format("cannot change the {} '{}': {}", what, visible(name), visible(flaw)),
       fmt::format("use a newer `sluice` if a newer release wrote it. Otherwise run {}, and add it again",
-                  set.command(fmt::format("{} remove", what), name)));
+                  set.command(fmt::format("{} delete", what), name)));
 }
 
 int report_gateway_change(const GatewaySet& set, const GatewayOptions& given, std::string_view what,
@@ -64,6 +66,7 @@ int report_gateway_change(const GatewaySet& set, const GatewayOptions& given, st
 nlohmann::ordered_json last_change_json(const ConfigEntry& entry) {
   return {{"revision", entry.revision},
           {"time", moment_text(entry.changed_ms)},
+          {"time_ms", entry.changed_ms},
           {"by", entry.by},
           {"comment", entry.comment}};
 }

@@ -140,7 +140,7 @@ std::string survey_text(const GatewaySet& set, const SetSurvey& survey) {
     text += survey.gateways.empty() ? fmt::format("No gateway runs. `sluice-gateway{}` starts one.\n", set.names.flag())
                                     : "All is well.\n";
   if (survey.routes.empty() && survey.webhooks.empty())
-    text += "There is no route. `sluice gateway route add --help` has examples.\n";
+    text += "There is no route. `sluice gateway route create --help` has examples.\n";
   for (const SetProblem& problem : survey.problems) {
     text += problem_paragraphs(problem);
     if (problem.gateways.size() < survey.gateways.size())
@@ -161,7 +161,7 @@ ordered_json survey_json(const GatewaySet& set, const SetSurvey& survey) {
   for (const char* const list : {"gateways", "routes", "webhooks", "problems"}) json[list] = ordered_json::array();
   for (const auto& [id, one] : survey.gateways) {
     json["gateways"].push_back(
-        {{"gateway", id}, {"state", one.state}, {"version", one.version}, {"listen", one.listen}});
+        {{"gateway", id}, {"name", id}, {"state", one.state}, {"version", one.version}, {"listen", one.listen}});
     if (one.started_ms == 0) continue;
     json["gateways"].back().update({{"uptime_ms", one.time_ms - one.started_ms},
                                     {"connections", one.connections},
@@ -235,7 +235,7 @@ Command gateway_status_verb(Session& session) {
            "errors, and "
            "something is not served."},
       .examples = {{"sluice gateway status", "each problem comes with its remedy"},
-                   {"sluice gateway status --output json | jq -r '.problems[].code'", "what is wrong, for a program"}},
+                   {"sluice gateway status --json | jq -r '.problems[].code'", "what is wrong, for a program"}},
       .also = {"health", "list", "ls"}};
   return gateway_verb(session, *given, std::move(verb),
                       [given](const GatewaySet& set) { return show_gateway_status(set, *given); });

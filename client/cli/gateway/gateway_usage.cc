@@ -31,12 +31,12 @@ struct UsageOptions : GatewayOptions {
 
   /// Turns `since` and `to` into days, and `caller` into a principal.
   Result<void> complete() {
-    const auto first = usage_moment("--since", since), last = usage_moment("--to", to.value_or("now"));
+    const auto first = usage_moment("--since", since), last = usage_moment("--until", to.value_or("now"));
     if (!first || !last) return (first ? last : first).error();
     since_ms = *first;
     since = gateway::day_text(WallTime(*first));
     if (to) to = gateway::day_text(WallTime(*last));
-    if (to && *to < since) return invalid_argument(fmt::format("--to {} is before --since {}", *to, since));
+    if (to && *to < since) return invalid_argument(fmt::format("--until {} is before --since {}", *to, since));
     if (route == "" || caller == "") return invalid_argument("--route or --caller is empty");
     if (caller && (caller->starts_with("Role:") || caller->starts_with("Issuer:")))
       return invalid_argument("--caller takes one user, or User:ISSUER:SUBJECT");
@@ -138,13 +138,13 @@ Command gateway_usage_verb(Session& session) {
       .details = {"Routes with --meter or --quota count by whole days in UTC, and the broker keeps 400 days. CALLS "
                   "includes FAILED, "
                   "the calls that got a 5xx. Refused calls don't count. The last 10 seconds may be missing."},
-      .flags = {known_as("--from", {"--since", "DAY", "the first day, as a date or an age [30d]", &given->since}),
-                known_as("--until", {"--to", "DAY", "the last day, which counts too [today]", &given->to}),
+      .flags = {{"--since", "DAY", "the first day, as a date or an age [30d]", &given->since},
+                {"--until", "DAY", "the last day, which counts too [today]", &given->to},
                 {"--route", "ROUTE", "only this route", &given->route, {}, Completes::routes},
                 {"--caller", "WHO", "only this user, or User:ISSUER:SUBJECT", &given->caller, {}, Completes::users},
                 {"--by-day", "", "give each day its own rows", &given->by_day}},
       .examples = {{"sluice gateway usage --since 7d --caller acme --by-day", "the days of one caller"},
-                   {"sluice gateway usage --since 2026-11-01 --to 2026-11-30 --output json", "a month for the bills"}}};
+                   {"sluice gateway usage --since 2026-11-01 --until 2026-11-30 --json", "a month for the bills"}}};
   return gateway_verb(
       session, *given, std::move(verb), [given](const GatewaySet& set) { return show_gateway_usage(set, *given); },
       [given] { return given->complete(); });

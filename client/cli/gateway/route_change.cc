@@ -1,4 +1,4 @@
-// `sluice gateway route add`, `set` and `remove`.
+// `sluice gateway route create`, `set` and `delete`.
 #include <fmt/core.h>
 
 #include "client/cli/auth/auth.h"
@@ -39,12 +39,13 @@ int store_route(const GatewaySet& set, const GatewayRouteOptions& given, const S
   if (!route)
     return set.session.misused(
         visible(route.error().message),
-        set.command("route show", given.name) + " shows the route's flags, and --unset FLAG takes one back");
+        set.command("route describe", given.name) + " shows the route's flags, and --unset FLAG takes one back");
   if (const auto rival = ClaimedPlaces(routes).rival_of(given.name, *route))
     return set.session.complain(
+        ErrorCode::conflict,
         fmt::format("the route '{}' already takes these calls of {}", visible(*rival), route->place.path),
         fmt::format("choose another path, --host or --method; {} shows the other route",
-                    set.command("route show", *rival)));
+                    set.command("route describe", *rival)));
   const std::string value = gateway::encode_route(*route),
                     attempt = fmt::format("cannot store the route '{}'", given.name);
   ConfigEntry entry = old.entry;
@@ -75,7 +76,8 @@ int add_gateway_route(const GatewaySet& set, const GatewayRouteOptions& given) {
   if (!routes) return set.session.complain("cannot read the routes", routes.error());
   if (routes->contains(given.name)) return complain_of_existing(set, "route", given.name);
   if (routes->size() >= gateway::kMostRoutes)
-    return set.session.complain("a set of gateways has up to " + count_of(gateway::kMostRoutes, "route"),
+    return set.session.complain(ErrorCode::limit_reached,
+                                "a set of gateways has up to " + count_of(gateway::kMostRoutes, "route"),
                                 "remove one, or begin another set with --name");
   return store_route(set, given, *routes, {{.key = set.names.route_keys() + given.name}, {}});
 }
@@ -108,7 +110,7 @@ int remove_gateway_route(const GatewaySet& set, const GatewayOptions& given) {
 Command route_add_verb(Session& session) {
   auto given = std::make_shared<GatewayRouteOptions>();
   Command verb{
-      .name = "add",
+      .name = "create",
       .summary = "open a path for a service, a subject or a topic",
       .details = {"A route needs one of --service, --request, --publish, --stream and --check. It also needs --public "
                   "or --allow. "
@@ -117,10 +119,10 @@ Command route_add_verb(Session& session) {
                   "one gets 1 GiB."},
       .arguments = {{"ROUTE", "1 to 63 letters, digits, '.', '_', '-'", &given->name}, given->flags.path_argument()},
       .flags = given->flags.flags(false),
-      .examples = {{"sluice gateway route add orders /orders --service orders --public", "a service for everybody"},
-                   {"sluice gateway route add in /in --publish events --allow Role:partner", "partners post records"},
-                   {"sluice gateway route add live /live --stream scores --public", "browsers follow a topic"}},
-      .also = {"create"}};
+      .examples = {
+          {"sluice gateway route create orders /orders --service orders --public", "a service for everybody"},
+          {"sluice gateway route create in /in --publish events --allow Role:partner", "partners post records"},
+          {"sluice gateway route create live /live --stream scores --public", "browsers follow a topic"}}};
   verb.flags.push_back(take_over_flag(given->take_over));
   verb.flags.push_back(comment_flag(given->comment));
   return gateway_verb(
@@ -139,8 +141,7 @@ Command route_set_verb(Session& session) {
       .arguments = {route_argument(given->name)},
       .flags = given->flags.flags(true),
       .examples = {{"sluice gateway route set orders --allow Role:partner --limit 50/s", "it is no longer public"},
-                   {"sluice gateway route set orders --unset limit", "it has no limit"}},
-      .also = {"alter", "update"}};
+                   {"sluice gateway route set orders --unset limit", "it has no limit"}}};
   verb.flags.push_back(take_over_flag(given->take_over));
   verb.flags.push_back(comment_flag(given->comment));
   return gateway_verb(
@@ -152,14 +153,13 @@ Command route_set_verb(Session& session) {
 
 Command route_remove_verb(Session& session) {
   auto given = std::make_shared<GatewayOptions>();
-  Command verb{.name = "remove",
+  Command verb{.name = "delete",
                .summary = "remove a route, and end its streams",
                .details = {"A route with a shorter path then gets its calls, even if that route is public. The topic "
                            "and the usage stay."},
                .arguments = {route_argument(given->name)},
                .flags = {comment_flag(given->comment), auth_yes_flag(given->yes)},
-               .examples = {{"sluice gateway route remove orders", "asks first"}},
-               .also = {"rm", "delete"}};
+               .examples = {{"sluice gateway route delete orders", "asks first"}}};
   return gateway_verb(session, *given, std::move(verb),
                       [given](const GatewaySet& set) { return remove_gateway_route(set, *given); });
 }

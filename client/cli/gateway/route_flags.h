@@ -1,4 +1,4 @@
-// The flags of `sluice gateway route add` and `set`. One table ties each flag to its member of a route.
+// The flags of `sluice gateway route create` and `set`. One table ties each flag to its member of a route.
 // Invariant: an empty value is an error, so an unset variable in a script never widens a route. Pure. Owner: `sluice gateway`.
 #pragma once
 

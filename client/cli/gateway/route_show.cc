@@ -1,4 +1,4 @@
-// `sluice gateway route list` and `show`.
+// `sluice gateway route list` and `describe`.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -43,7 +43,7 @@ int list_gateway_routes(const GatewaySet& set, const GatewayOptions& given) {
     return set.session.print(config_json(all));
   }
   if (routes->empty() && set.session.terminal.err)
-    set.session.note("there is no route; `sluice gateway route add --help` has examples");
+    set.session.note("there is no route; `sluice gateway route create --help` has examples");
   const int status = routes->empty() ? kDone : set.session.print(gateway_routes_table(set.session, *routes));
   note_problems(set.session, problems_of_routes(set, *routes));
   return status;
@@ -83,7 +83,7 @@ std::string route_target_text(const StoredRoute& route) {
 }
 
 nlohmann::ordered_json stored_route_json(const std::string& name, const StoredRoute& route) {
-  nlohmann::ordered_json json = {{"route", name}};
+  nlohmann::ordered_json json = {{"route", name}, {"name", name}};
   if (route.value)
     json.update(nlohmann::ordered_json::parse(gateway::encode_route(*route.value)));
   else
@@ -96,19 +96,18 @@ Command route_list_verb(Session& session) {
   auto given = std::make_shared<GatewayOptions>();
   Command verb{.name = "list",
                .summary = "list the routes with their targets, callers and limits",
-               .examples = {{"sluice gateway route list", "all that the outside can reach"}},
-               .also = {"ls"}};
+               .examples = {{"sluice gateway route list", "all that the outside can reach"}}};
   return gateway_verb(session, *given, std::move(verb),
                       [given](const GatewaySet& set) { return list_gateway_routes(set, *given); });
 }
 
 Command route_show_verb(Session& session) {
   auto given = std::make_shared<GatewayOptions>();
-  Command verb{.name = "show",
+  Command verb{.name = "describe",
                .summary = "show all flags of a route, and its last change",
                .arguments = {route_argument(given->name)},
-               .examples = {{"sluice gateway route show orders", "one flag a line"}},
-               .also = {"describe", "get"}};
+               .examples = {{"sluice gateway route describe orders", "one flag a line"}},
+               .also = {"get"}};
   return gateway_verb(session, *given, std::move(verb),
                       [given](const GatewaySet& set) { return show_gateway_route(set, *given); });
 }

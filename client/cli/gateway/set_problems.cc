@@ -20,7 +20,7 @@ void add_webhook_problems(const GatewaySet& set, const std::string& name, const 
   if (!webhook.value)
     return add("bad_webhook", true, "has an error: " + webhook.value.error().message,
                fmt::format("Run {}, and add it again. Upgrade if a newer release wrote it",
-                           set.command("webhook remove", name)));
+                           set.command("webhook delete", name)));
   if (!queues.contains(name)) return;
   const std::optional<QueueInfo>& queue = queues.at(name);
   if (!queue || (sees_all_topics && std::ranges::count(queue->topics, webhook.value->topic) == 0))
@@ -57,7 +57,7 @@ SetProblems problems_of_routes(const GatewaySet& set, const StoredRoutes& routes
     };
     if (!route.value)
       add(route.value.error().message, fmt::format("Run {}, and add it again. Upgrade if a newer release wrote it",
-                                                   set.command("route remove", name)));
+                                                   set.command("route delete", name)));
     else if (const auto rival = places.rival_of(name, *route.value))
       add(fmt::format("the route {} claims the same requests", gateway::quote(*rival)),
           fmt::format("Remove one of them, or give {} another --path, --host or --method",

@@ -20,7 +20,7 @@ void note_small_records(const Session& session, const gateway::Route& route, con
   for (const SettingInfo& setting : told.settings)
     if (setting.name == "max.message.bytes" && std::strtoll(setting.value.c_str(), nullptr, 10) < route.max_body_bytes)
       session.note(
-          fmt::format("warning: the topic takes no body as large as --max-body; `sluice topic alter {} --set "
+          fmt::format("warning: the topic takes no body as large as --max-body; `sluice topic set {} --set "
                       "max.message.bytes={}` lets it",
                       route.publish, record_bytes_of(route)));
 }
@@ -49,7 +49,7 @@ int check_published_topic(const Session& session, const gateway::Route& route, c
     return session.complain(
         fmt::format("the size of the topic '{}' has no limit, so anybody could fill the disk through a public route",
                     route.publish),
-        fmt::format("use --allow, or let the topic delete its oldest records: `sluice topic alter {} --set "
+        fmt::format("use --allow, or let the topic delete its oldest records: `sluice topic set {} --set "
                     "retention.bytes=1GiB{}`",
                     route.publish, retention.compacts ? " --set cleanup.policy=compact,delete" : ""));
   note_small_records(session, route, told);
@@ -124,13 +124,13 @@ std::string doubt_about_caller(const AuthRows& rows, const std::string& principa
   const std::string rest = principal.substr(principal.find(':') + 1), name = visible(rest.substr(0, rest.find(':')));
   if (principal.starts_with(broker::kRolePrefix)) {
     if (!is_role_in_use(rows, name))
-      return fmt::format("nobody has the role '{}'; `sluice auth user add NAME --role {}` adds a user with it", name,
+      return fmt::format("nobody has the role '{}'; `sluice auth user create NAME --role {}` adds a user with it", name,
                          shell_word(name));
   } else if (!principal.starts_with(broker::kUserPrefix) || broker::subject_in(principal)) {
     if (!rows.issuers.contains(name))
-      return fmt::format("there is no issuer '{}'; `sluice auth issuer add --help` explains how to add it", name);
+      return fmt::format("there is no issuer '{}'; `sluice auth issuer create --help` explains how to add it", name);
   } else if (principal != broker::kEveryUser && !rows.users.contains(name)) {
-    return fmt::format("there is no user '{}'; `sluice auth user add {}` adds it", name, shell_word(name));
+    return fmt::format("there is no user '{}'; `sluice auth user create {}` adds it", name, shell_word(name));
   } else if (rows.has(broker::role_key(broker::kAdminRole, name))) {
     return fmt::format("'{}' is an administrator, and gateways accept no administrator's secret", name);
   }

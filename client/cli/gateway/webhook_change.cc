@@ -1,4 +1,4 @@
-// `sluice gateway webhook add`, `set` and `remove`.
+// `sluice gateway webhook create`, `set` and `delete`.
 #include <fmt/core.h>
 
 #include "client/cli/auth/auth.h"
@@ -50,7 +50,8 @@ int add_webhook(const GatewaySet& set, const WebhookOptions& given) {
   if (!webhooks) return fails(webhooks.error());
   if (webhooks->contains(given.name)) return complain_of_existing(set, "webhook", given.name);
   if (webhooks->size() >= gateway::kMostWebhooks)
-    return set.session.complain("a set of gateways has up to " + count_of(gateway::kMostWebhooks, "webhook"),
+    return set.session.complain(ErrorCode::limit_reached,
+                                "a set of gateways has up to " + count_of(gateway::kMostWebhooks, "webhook"),
                                 "remove one, or begin another set with --name");
   const auto webhook = given.applied_to({.salt = new_webhook_salt()});
   const ConfigEntry entry{.key = set.names.webhook_keys() + given.name};
@@ -150,7 +151,7 @@ std::optional<StoredWebhook> webhook_to_change(const GatewaySet& set, const std:
 Command webhook_add_verb(Session& session) {
   auto given = std::make_shared<WebhookOptions>();
   Command verb{
-      .name = "add",
+      .name = "create",
       .summary = "add a webhook, and print the secret of its signatures",
       .details =
           {"The webhook begins at the topic's end. A missing topic is created. Each record gets 8 attempts within "
@@ -158,9 +159,8 @@ Command webhook_add_verb(Session& session) {
            "and then becomes a dead job of the queue SET.webhook.WEBHOOK. `sluice queue` works with that queue."},
       .arguments = {{"WEBHOOK", "1 to 63 letters, digits, '.', '_', '-'", &given->name}},
       .flags = given->flags(),
-      .examples = {{"sluice gateway webhook add acme --topic orders --url https://acme.example/in",
-                    "prints whsec_..."}},
-      .also = {"create"}};
+      .examples = {
+          {"sluice gateway webhook create acme --topic orders --url https://acme.example/in", "prints whsec_..."}}};
   return gateway_verb(
       session, *given, std::move(verb), [given](const GatewaySet& set) { return add_webhook(set, *given); },
       [given] { return check_new_webhook(*given); });
@@ -176,8 +176,7 @@ Command webhook_set_verb(Session& session) {
                .arguments = {webhook_argument(given->name)},
                .flags = given->flags(),
                .examples = {{"sluice gateway webhook set acme --url https://acme.example/v2", "the receiver has moved"},
-                            {"sluice gateway webhook set acme", "its queue was deleted"}},
-               .also = {"alter", "update"}};
+                            {"sluice gateway webhook set acme", "its queue was deleted"}}};
   verb.flags.push_back({"--take-over", "", "become its author, even without a change", &given->take_over});
   verb.flags.push_back({"--unset", "FLAG", "take the flag key back", &given->unset, {"key"}});
   verb.flags.push_back(auth_yes_flag(given->yes));
@@ -187,13 +186,12 @@ Command webhook_set_verb(Session& session) {
 
 Command webhook_remove_verb(Session& session) {
   auto given = std::make_shared<GatewayOptions>();
-  Command verb{.name = "remove",
+  Command verb{.name = "delete",
                .summary = "remove a webhook with its queue",
                .details = {"Its waiting and dead jobs are dropped. The topic keeps its records."},
                .arguments = {webhook_argument(given->name)},
                .flags = {comment_flag(given->comment), auth_yes_flag(given->yes)},
-               .examples = {{"sluice gateway webhook remove acme", "asks first"}},
-               .also = {"rm", "delete"}};
+               .examples = {{"sluice gateway webhook delete acme", "asks first"}}};
   return gateway_verb(session, *given, std::move(verb),
                       [given](const GatewaySet& set) { return remove_webhook(set, *given); });
 }

@@ -1,4 +1,4 @@
-// `sluice gateway webhook list` and `show`.
+// `sluice gateway webhook list` and `describe`.
 #include "client/cli/gateway/webhook_show.h"
 
 #include <nlohmann/json.hpp>
@@ -41,7 +41,7 @@ int list_webhooks(const GatewaySet& set, const GatewayOptions& given) {
     return set.session.print(config_json(all));
   }
   if (webhooks->empty() && set.session.terminal.err)
-    set.session.note("there is no webhook; `sluice gateway webhook add --help` has an example");
+    set.session.note("there is no webhook; `sluice gateway webhook create --help` has an example");
   const int status = webhooks->empty() ? kDone : set.session.print(webhooks_table(set.session, *webhooks, *queues));
   note_problems(set.session, problems_of_webhooks(set, *webhooks, *queues));
   return status;
@@ -94,8 +94,10 @@ std::string webhooks_table(const Session& session, const StoredWebhooks& webhook
 
 nlohmann::ordered_json webhook_json(const GatewaySet& set, const std::string& name, const StoredWebhook& webhook,
                                     const WebhookQueues& queues) {
-  nlohmann::ordered_json json = {
-      {"webhook", name}, {"state", webhook_state(name, webhook, queues)}, {"queue", set.names.queue_of(name)}};
+  nlohmann::ordered_json json = {{"webhook", name},
+                                 {"name", name},
+                                 {"state", webhook_state(name, webhook, queues)},
+                                 {"queue", set.names.queue_of(name)}};
   if (const auto& value = webhook.value) {
     json.update({{"topic", value->topic}, {"url", without_query(value->url)}});
     if (!value->key.empty()) json["key"] = value->key;
@@ -122,19 +124,18 @@ Command webhook_list_verb(Session& session) {
                .details = {"A ready job can be posted now, a waiting one has failed and is tried again, and a dead one "
                            "has used its attempts. "
                            "A webhook is unserved while no gateway works on it. The list hides the query of a URL."},
-               .examples = {{"sluice gateway webhook list", "which receivers are behind"}},
-               .also = {"ls"}};
+               .examples = {{"sluice gateway webhook list", "which receivers are behind"}}};
   return gateway_verb(session, *given, std::move(verb),
                       [given](const GatewaySet& set) { return list_webhooks(set, *given); });
 }
 
 Command webhook_show_verb(Session& session) {
   auto given = std::make_shared<GatewayOptions>();
-  Command verb{.name = "show",
+  Command verb{.name = "describe",
                .summary = "show a webhook with its whole URL, and its last change",
                .arguments = {webhook_argument(given->name)},
-               .examples = {{"sluice gateway webhook show acme", "also names its queue"}},
-               .also = {"describe", "get"}};
+               .examples = {{"sluice gateway webhook describe acme", "also names its queue"}},
+               .also = {"get"}};
   return gateway_verb(session, *given, std::move(verb),
                       [given](const GatewaySet& set) { return show_webhook(set, *given); });
 }

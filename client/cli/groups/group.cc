@@ -20,12 +20,21 @@ int remove(Session& session, const DeleteOptions& given) {
   const Admin admin = client->admin();
   // Check all groups first, so that a wrong name among them deletes none.
   std::string question;
+  std::vector<std::string> found;
+  const auto may_skip = [&](const Error& error) {
+    return session.options.if_exists && error.code == ErrorCode::unknown_group;
+  };
   for (const std::string& name : given.names) {
     const auto told = admin.describe_group(name, session.timeout()).get();
+    if (!told && may_skip(told.error())) {
+      session.skipped(name);
+      continue;
+    }
     if (!told)
       return session.complain(fmt::format("cannot delete the group '{}'{}", visible(name),
                                           given.names.size() > 1 ? "; nothing was deleted" : ""),
                               told.error());
+    found.push_back(name);
     const auto positions = std::ranges::count_if(told->partitions, [&](const GroupPartition& one) {
       return one.position >= 0 &&
              (given.topics.empty() || std::ranges::find(given.topics, one.partition.topic) != given.topics.end());
@@ -35,11 +44,12 @@ int remove(Session& session, const DeleteOptions& given) {
     question += given.topics.empty() ? fmt::format("the group '{}' with {}", visible(name), count)
                                      : fmt::format("{} of the group '{}'", count, visible(name));
   }
-  if (!session.may_destroy(given.yes, question + "?")) return kFailed;
-  for (const std::string& name : given.names) {
+  if (!found.empty() && !session.may_destroy(given.yes, question + "?")) return kFailed;
+  for (const std::string& name : found) {
     const auto gone = given.topics.empty() ? admin.delete_group(name, session.timeout()).get()
                                            : admin.delete_group_positions(name, given.topics, session.timeout()).get();
-    if (!gone) return session.complain(fmt::format("cannot delete the group '{}'", name), gone.error());
+    if (!gone && !may_skip(gone.error()))
+      return session.complain(fmt::format("cannot delete the group '{}'", name), gone.error());
     if (session.terminal.err)
       session.note(given.topics.empty() ? fmt::format("'{}' is deleted", visible(name))
                                         : fmt::format("these positions of '{}' are deleted", visible(name)));
@@ -51,7 +61,6 @@ Command group_delete_verb(Session& session) {
   auto given = std::make_shared<DeleteOptions>();
   Command verb;
   verb.name = "delete";
-  verb.also = {"rm", "remove", "del"};
   verb.summary = "delete groups without members, with their positions";
   verb.arguments = {group_argument("their names", &given->names)};
   verb.flags = {known_as("-t", {"--topic",

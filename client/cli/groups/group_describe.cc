@@ -104,7 +104,6 @@ Command group_describe_verb(Session& session) {
   auto given = std::make_shared<GroupDescribeOptions>();
   Command verb;
   verb.name = "describe";
-  verb.also = {"info", "show"};
   verb.summary = "show a group's members, its position in each partition, and how far it is behind";
   verb.details = {
       "LAG is the number of records that the group has not processed. BEHIND is the age of the first of them. UNMOVED "

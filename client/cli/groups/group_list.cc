@@ -60,6 +60,8 @@ int print_groups(Session& session, const GroupListOptions& given, const Admin& a
                      {"state", group.state},
                      {"members", group.members},
                      {"lag", lag ? ordered_json(*lag) : ordered_json(nullptr)}});
+      // Scripts of earlier releases compare the whole object of `--output json`.
+      if (session.options.json) all.back()["name"] = group.name;
       if (!notes.empty()) all.back()["notes"] = notes;
     }
     return session.print(all.dump(2, ' ', false, ordered_json::error_handler_t::replace) + "\n");
@@ -102,7 +104,6 @@ Command group_list_verb(Session& session) {
   auto given = std::make_shared<GroupListOptions>();
   Command verb;
   verb.name = "list";
-  verb.also = {"ls"};
   verb.summary = "show all groups, with their members and their lag";
   verb.details = {
       "LAG is the number of records that the group has not processed, over all partitions where it has a position. "

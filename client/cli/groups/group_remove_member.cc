@@ -20,6 +20,8 @@ int remove_member(Session& session, const RemoveMemberOptions& given) {
   const std::string attempt =
       fmt::format("cannot remove '{}' from the group '{}'", visible(given.member), visible(given.group));
   const auto told = client->admin().describe_group(given.group, session.timeout()).get();
+  if (!told && told.error().code == ErrorCode::unknown_group && session.options.if_exists)
+    return session.skipped(given.member);
   if (!told) return session.complain(attempt, told.error());
   const std::vector<std::string> names = member_names(told->members);
   std::vector<std::string> ids;
@@ -29,8 +31,10 @@ int remove_member(Session& session, const RemoveMemberOptions& given) {
     if (names[nth] == given.member || member.id == given.member || (!own_name.empty() && own_name == given.member))
       ids.push_back(member.id);
   }
+  if (ids.empty() && session.options.if_exists) return session.skipped(given.member);
   if (ids.size() != 1)
     return session.complain(
+        ids.empty() ? ErrorCode::unknown_member : ErrorCode::invalid_argument,
         fmt::format("{}: {} this name", attempt, ids.empty() ? "no member has" : "several members have"),
         "`sluice group describe GROUP` shows a name for each member");
   if (given.dry_run) {

@@ -267,7 +267,8 @@ int Resetting::run() {
   for (const auto& [topic, partitions] : chosen_)
     if (const int wrong = find_moves(*client, topic, partitions); wrong != kDone) return wrong;
   if (given_.changes() && !told_.members.empty() && !may_interrupt())
-    return session_.complain(fmt::format("{}: it has {}", attempt_, count_of(told_.members.size(), "member")),
+    return session_.complain(ErrorCode::group_not_empty,
+                             fmt::format("{}: it has {}", attempt_, count_of(told_.members.size(), "member")),
                              kWhileItRuns);
   if (given_.changes())
     if (const int wrong = set(admin); wrong != kDone) return wrong;
@@ -275,7 +276,7 @@ int Resetting::run() {
   note_members();
   if (missing) session_.note("this reset would be refused: " + missing->message);
   if (!given_.changes())
-    session_.note("nothing was changed; leave out --dry-run to set these positions");
+    session_.note("nothing was changed in this dry run; add --execute to set these positions");
   else if (is_new)
     session_.note(fmt::format("'{}' is a new group", visible(given_.group)));
   return told_so;

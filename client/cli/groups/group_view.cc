@@ -215,6 +215,7 @@ std::string group_json(const GroupView& view, int indent) {
   }
   const auto total = lag_of(view.told);
   ordered_json all = {{"group", view.name},
+                      {"name", view.name},
                       {"state", view.told.state},
                       {"lag", total ? ordered_json(*total) : ordered_json(nullptr)},
                       {"backlog", view.backlog ? ordered_json(*view.backlog) : ordered_json(nullptr)},

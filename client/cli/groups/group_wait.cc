@@ -23,11 +23,12 @@ bool may_get_backlog_later(const Error& error) {
 int give_up_waiting(const Session& session, const std::string& name, const Result<Backlog>& last) {
   const std::string attempt = fmt::format("gave up on '{}' after {:g} s", visible(name), session.options.timeout_s);
   if (!last && last.error().code == ErrorCode::unknown_group)
-    return session.complain(attempt + ": no group or queue has this name",
+    return session.complain(ErrorCode::unknown_group, attempt + ": no group or queue has this name",
                             "start its consumer, or look for the name in `sluice group list` and `sluice queue list`");
   if (!last) return session.complain(attempt, last.error());
   const std::string rest = remaining_work_text(*last);
-  return session.complain(fmt::format("{}: it has {}", attempt, rest.empty() ? "new jobs all the time" : rest),
+  return session.complain(ErrorCode::timed_out,
+                          fmt::format("{}: it has {}", attempt, rest.empty() ? "new jobs all the time" : rest),
                           remaining_work_advice(*last, name));
 }
 

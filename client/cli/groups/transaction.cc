@@ -25,6 +25,7 @@ ordered_json null_if_negative(std::int64_t value) { return value < 0 ? ordered_j
 
 ordered_json transaction_json(const TransactionInfo& one) {
   return {{"id", one.id},
+          {"name", one.id},
           {"state", one.state},
           {"owner", one.owner},
           {"producer_id", one.producer_id},
@@ -46,7 +47,7 @@ std::string timeout_text(const TransactionInfo& one) {
 
 int complain_of_transaction(const Session& session, const std::string& attempt, const Error& error) {
   if (error.code != ErrorCode::unknown_transaction) return session.complain(attempt, error);
-  return session.complain(attempt + ": there is no such transactional id",
+  return session.complain(ErrorCode::unknown_transaction, attempt + ": there is no such transactional id",
                           "`sluice transaction list` shows the open ones");
 }
 
@@ -153,7 +154,6 @@ Command transaction_list_verb(Session& session) {
   auto given = std::make_shared<TransactionVerbOptions>();
   Command verb;
   verb.name = "list";
-  verb.also = {"ls"};
   verb.summary = "list the open transactions, the oldest first";
   verb.details = {
       "HELD BACK counts the offsets from the transaction's first record on, also those of other producers. The broker "
@@ -171,7 +171,6 @@ Command transaction_describe_verb(Session& session) {
   auto given = std::make_shared<TransactionVerbOptions>();
   Command verb;
   verb.name = "describe";
-  verb.also = {"info", "show"};
   verb.summary = "show a transaction's owner, its age and its partitions";
   verb.details = {
       "The state is empty, open, committing, aborting, committed or aborted. A partition of __consumer_offsets stands "

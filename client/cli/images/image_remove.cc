@@ -1,4 +1,4 @@
-// `sluice image remove` and `prune`. Invariant: only the plan that was shown is carried out.
+// `sluice image delete` and `prune`. Invariant: only the plan that was shown is carried out.
 #include <fmt/core.h>
 
 #include <nlohmann/json.hpp>
@@ -60,7 +60,7 @@ void warn_of_untagged_versions(const Session& session, const Repository& reposit
 
 int complain_of_removal(const Session& session, const Error& error) {
   if (error.code != ErrorCode::in_use) return complain_of_images(session, "cannot remove images", error);
-  return session.complain("the image stays, because " + visible(error.message),
+  return session.complain(error.code, "the image stays, because " + visible(error.message),
                           images::fault_of(error) == images::Fault::manifest_in_use
                               ? "remove that index, which takes its parts along"
                               : "stop those instances first, or say --even-running");
@@ -108,6 +108,9 @@ int run_removal(Session& session, const RemovalFlags& given, const RemovalReques
   if (!client) return kFailed;
   const images::Store store(image_bucket(*client));
   const auto plans = plan_removals(session, *client, store, given, request);
+  if (!plans && session.options.if_exists &&
+      (plans.error().code == ErrorCode::not_found || plans.error().code == ErrorCode::unknown_topic))
+    return session.skipped(given.name);
   if (!plans) return complain_of_removal(session, plans.error());
   const bool as_json = given.output == "json", acts = !given.dry_run && plans->has_writes;
   const std::string sum = fmt::format("{} of '{}'", removal_sum(plans->each), visible(request.repository));
@@ -182,15 +185,15 @@ constexpr char kInsteadOfForce[] = "--yes answers the question, and --even-runni
 
 Command image_remove_verb(Session& session) {
   auto given = std::make_shared<RemovalFlags>();
-  return {.name = "remove",
+  return {.name = "delete",
           .summary = "remove a tag, or a digest with all its tags",
           .details = {kRemovalRules, "An image with another tag only loses the named one."},
           .arguments = {image_argument(given->name)},
           .flags = removal_flags(*given, {}),
-          .examples = {{"sluice image remove shop/orders:1.4.0", "asks first"}},
+          .examples = {{"sluice image delete shop/orders:1.4.0", "asks first"}},
           .instead = "it takes one image; `sluice image prune` removes many",
           .foreign = {{"--force", kInsteadOfForce}, {"-f", kInsteadOfForce}},
-          .also = {"rm", "rmi", "delete", "del"},
+          .also = {"rmi"},
           .run = [given, &session] { return remove_image(session, *given); }};
 }
 

@@ -62,6 +62,7 @@ ordered_json image_json(const Repository& repository, const ListedImage& image, 
   const auto text = [](const std::string& words) { return words.empty() ? ordered_json() : ordered_json(words); };
   const images::ManifestRow& row = image.manifest->row;
   return {{"repository", repository.name},
+          {"name", repository.name + (image.tag.empty() ? "@" + image.digest : ":" + image.tag)},
           {"tag", text(image.tag)},
           {"digest", image.digest},
           {"size", row.image_bytes},
@@ -102,8 +103,12 @@ int list_repositories(const Session& session, const Bucket& bucket, bool as_json
     const std::int64_t pushed_ms = listed_images(*repository, true).front().pushed.at_ms;
     const std::size_t tags = repository->tags.size(), manifests = repository->manifests.size();
     const std::uint64_t bytes = repository_bytes(bucket, *repository);
-    json.push_back(
-        {{"repository", name}, {"tags", tags}, {"manifests", manifests}, {"size", bytes}, {"pushed_ms", pushed_ms}});
+    json.push_back({{"repository", name},
+                    {"name", name},
+                    {"tags", tags},
+                    {"manifests", manifests},
+                    {"size", bytes},
+                    {"pushed_ms", pushed_ms}});
     rows.push_back(
         {visible(name), count_text(tags), count_text(manifests), size_text(bytes), time_ago_text(pushed_ms)});
   }
@@ -211,7 +216,7 @@ Command image_list_verb(Session& session) {
       .flags = {known_as("-a", {"--all", "", "also the children and referrers without a tag", &given->all}),
                 output_flag(given->output)},
       .examples = {{"sluice image list", "the repositories"}, {"sluice image list shop/orders", "its tags"}},
-      .also = {"ls", "tags", "list-tags", "catalog"},
+      .also = {"tags", "list-tags", "catalog"},
       .run = [given, &session] { return list_images(session, *given); }};
 }
 
@@ -223,7 +228,7 @@ Command image_describe_verb(Session& session) {
           .arguments = {image_argument(given->image)},
           .flags = {output_flag(given->output)},
           .examples = {{"sluice image describe shop/orders:1.5.0", "the whole digest, and who has pushed it"}},
-          .also = {"show", "inspect", "info"},
+          .also = {"inspect"},
           .run = [given, &session] { return describe_image(session, *given); }};
 }
 

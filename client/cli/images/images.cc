@@ -73,7 +73,7 @@ std::string short_digest(std::string_view digest) {
 
 int complain_of_images(const Session& session, std::string_view attempt, const Error& error) {
   const auto report = [&](std::string_view reason, std::string_view advice, int status) {
-    session.complain(fmt::format("{}: {}", attempt, visible(reason)), advice);
+    session.complain(error.code, fmt::format("{}: {}", attempt, visible(reason)), advice);
     return status;
   };
   switch (error.code) {

@@ -1,4 +1,4 @@
-// The plan of `sluice image remove` and `prune`, for people and as JSON.
+// The plan of `sluice image delete` and `prune`, for people and as JSON.
 // Owner: the verb.
 #pragma once
 

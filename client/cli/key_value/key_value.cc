@@ -10,6 +10,11 @@
 namespace sluice::cli {
 namespace {
 
+bool lacks_topic(const Session& session, const Admin& admin, const std::string& topic) {
+  const auto found = admin.list_topics({topic}, session.timeout()).get();
+  return !found && found.error().code == ErrorCode::unknown_topic;
+}
+
 /// Whether an open transaction hides records of the topic. It is false if the broker does not tell.
 bool hides_changes(const Session& session, const Admin& admin, const std::string& topic) {
   const auto told = admin.describe_topic(topic, session.timeout()).get();
@@ -39,8 +44,14 @@ int with_view(Session& session, const KeyOptions& given, bool create, const std:
   session.warns = true;
   const auto client = session.connect();
   if (!client) return kFailed;
+  // Scripts have always got their topics silently.
+  const bool warns =
+      session.terminal.err && create && !given.expects_new_topic && lacks_topic(session, client->admin(), given.topic);
   const auto view =
       client->key_value(given.topic, {.max_bytes = kMostViewBytes, .prefix = given.key, .create = create}).get();
+  if (view && warns)
+    session.note(fmt::format("warning: the topic '{}' did not exist, and is created; give --create if that is meant",
+                             given.topic));
   if (view && hides_changes(session, client->admin(), given.topic))
     session.note(
         fmt::format("reading of '{}' ends before an open transaction, so later changes do not show yet; `sluice "
@@ -49,7 +60,7 @@ int with_view(Session& session, const KeyOptions& given, bool create, const std:
   if (view) return use(*view);
   const std::string attempt = fmt::format("cannot load the keys of '{}'", visible(given.topic));
   if (view.error().code != ErrorCode::unknown_topic) return session.complain(attempt, view.error());
-  return session.complain(fmt::format("{}: {}", attempt, visible(view.error().message)),
+  return session.complain(ErrorCode::unknown_topic, fmt::format("{}: {}", attempt, visible(view.error().message)),
                           "`sluice topic list` shows the topics, and `sluice kv put` creates one");
 }
 
@@ -61,7 +72,7 @@ Command key_value_verbs(Session& session) {
       "A key's value is its last record, and its revision is that record's offset. Each verb reads the whole topic, so "
       "it needs the right to read it. The exit status is 3 if `get` finds no key, and 4 if a condition does not hold.",
       "These are not the keys of `consul kv`. `sluice config` works with those."};
-  family.examples = {{"sluice kv put prices apple 3", "set a key, and create the topic if it is missing"},
+  family.examples = {{"sluice kv put prices apple 3 --create", "set a key, and create the topic if it is missing"},
                      {"sluice kv get prices apple", "print its value"},
                      {"sluice kv watch prices", "all keys, and then each change"}};
   family.commands = {key_get_verb(session), key_put_verb(session), key_delete_verb(session), key_list_verb(session),

@@ -16,6 +16,7 @@ struct KeyOptions {
   std::string topic;
   std::string key;  ///< or a prefix
   std::string output = "table";
+  bool expects_new_topic = false;
 };
 
 /// Makes a verb with the argument TOPIC and the flag --output.

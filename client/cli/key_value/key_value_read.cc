@@ -17,17 +17,20 @@ namespace {
 nlohmann::ordered_json key_json(const std::string& key, const std::optional<KeyValueEntry>& entry) {
   nlohmann::ordered_json json;
   put_bytes(json, "key", key);
+  put_bytes(json, "name", key);
   put_bytes(json, "value", entry ? std::optional(entry->value) : std::nullopt);
   if (entry)
-    json.update(
-        {{"revision", entry->revision}, {"partition", entry->partition}, {"time", moment_text(entry->timestamp_ms)}});
+    json.update({{"revision", entry->revision},
+                 {"partition", entry->partition},
+                 {"time", moment_text(entry->timestamp_ms)},
+                 {"time_ms", entry->timestamp_ms}});
   return json;
 }
 
 int print_key(const Session& session, const KeyOptions& given, const KeyValue& view) {
   const auto entry = view.get(given.key);
   if (!entry) {
-    session.complain(fmt::format("'{}' has no key '{}'", given.topic, visible(given.key)),
+    session.complain(ErrorCode::not_found, fmt::format("'{}' has no key '{}'", given.topic, visible(given.key)),
                      fmt::format("`sluice kv list {}` shows its keys", shell_word(given.topic)));
     return kNoSuchKey;
   }
@@ -105,13 +108,13 @@ Command key_get_verb(Session& session) {
   Command verb = key_verb("get", "print the value of a key", *given);
   verb.details = {
       "The exit status is 3 if the key does not exist. raw adds no line feed. "
-      R"(json is {"key", "value", "revision", "partition", "time"}. )"
+      R"(json is {"key", "name", "value", "revision", "partition", "time", "time_ms"}. )"
       "Bytes that are not UTF-8 are in key_base64 or value_base64 there."};
   verb.arguments.push_back({"KEY", "the key", &given->key});
   verb.flags.front().help = "table, json or raw [table]";
   verb.flags.front().choices.emplace_back("raw");
   verb.examples = {{"sluice kv get prices apple", "the value"},
-                   {"sluice kv get prices apple --output json", "with the revision, for a conditional write"}};
+                   {"sluice kv get prices apple --json", "with the revision, for a conditional write"}};
   verb.run = run_on_view(session, given, print_key);
   return verb;
 }
@@ -119,7 +122,7 @@ Command key_get_verb(Session& session) {
 Command key_list_verb(Session& session) {
   auto given = std::make_shared<KeyOptions>();
   Command verb = key_verb("list", "show the keys with their revisions and values", *given);
-  verb.also = {"ls", "keys"};
+  verb.also = {"keys"};
   verb.details = {"The table cuts long values. json is a list of the objects that `get` prints."};
   verb.arguments.push_back(key_prefix_argument(*given));
   verb.examples = {{"sluice kv list prices fruit/", "the keys that begin with fruit/"}};

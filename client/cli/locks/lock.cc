@@ -93,7 +93,8 @@ int run_with_lock(Session& session, const LockVerbOptions& given) {
   if (!lock) {
     const std::string attempt = fmt::format("cannot take the lock '{}'", visible(given.name));
     if (lock.error().code != ErrorCode::in_use) return session.complain(attempt, lock.error());
-    session.complain(attempt + ": " + visible(lock.error().message), "`sluice session list` shows its holder");
+    session.complain(ErrorCode::in_use, attempt + ": " + visible(lock.error().message),
+                     "`sluice session list` shows its holder");
     return kLockIsTaken;
   }
   const auto lease = agent::ProgramLease::make();

@@ -70,8 +70,11 @@ int end_session(Session& session, const SessionVerbOptions& given) {
   if (!session.may_destroy(given.yes, fmt::format("End the session {}, so that it loses its locks?", id)))
     return kFailed;
   const auto ended = client->admin().end_session(given.id, session.timeout()).get();
+  if (!ended && ended.error().code == ErrorCode::not_found && session.options.if_exists)
+    return session.skipped(given.id);
   if (!ended && ended.error().code == ErrorCode::not_found)
-    return session.complain(fmt::format("there is no session '{}'", id), "`sluice session list` shows the ids");
+    return session.complain(ErrorCode::not_found, fmt::format("there is no session '{}'", id),
+                            "`sluice session list` shows the ids");
   if (!ended) return session.complain("cannot end the session", ended.error());
   session.note(fmt::format("the session {} has ended; others get its locks after its delay", id));
   return kDone;
@@ -83,7 +86,6 @@ Command session_verbs(Session& session) {
   auto given = std::make_shared<SessionVerbOptions>();
   Command list;
   list.name = "list";
-  list.also = {"ls"};
   list.summary = "list the sessions, and the locks that they hold";
   list.flags = {output_flag(given->output)};
   list.examples = {{"sluice session list", "the holder of each lock"}};
@@ -101,6 +103,7 @@ Command session_verbs(Session& session) {
 
   Command family;
   family.name = "session";
+  family.also = {"sessions", "locks"};
   family.summary = "see who holds locks, and end their sessions";
   family.examples = list.examples;
   family.commands = {std::move(list), std::move(end)};

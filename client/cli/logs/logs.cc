@@ -132,7 +132,7 @@ class LogSearch {
         session_.note(fmt::format("the service '{}' has no logs yet; waiting for them", service));
       else
         status =
-            session_.complain(fmt::format("the service '{}' has no logs", service),
+            session_.complain(ErrorCode::not_found, fmt::format("the service '{}' has no logs", service),
                               fmt::format("`sluice topic list '{}'` shows the services; {}", kAllLogTopics, kHowToLog));
     }
     return status;

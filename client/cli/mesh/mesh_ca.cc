@@ -31,7 +31,7 @@ int print_mesh_cas(const Session& session, const MeshCaOptions& given, const Mes
 
 int show_mesh_cas(Session& session, const MeshCaOptions& given) {
   if (given.pem && given.output == "json")
-    return session.misused("--pem and --output json exclude each other", "the JSON has the certificates, too");
+    return session.misused("--pem and --json exclude each other", "the JSON has the certificates, too");
   session.administers = true;
   const auto client = session.connect();
   if (!client) return kFailed;
@@ -57,7 +57,7 @@ int await_old_cas(const Session& session, const Admin& admin, const MeshCaOption
     std::this_thread::sleep_for(std::chrono::milliseconds(200));
   }
   return session.complain("the old CA is still in the bundle",
-                          "the rotation goes on; `sluice mesh ca show` has its state");
+                          "the rotation goes on; `sluice mesh ca describe` has its state");
 }
 
 int rotate_mesh_ca(Session& session, const MeshCaOptions& given) {
@@ -108,12 +108,12 @@ std::string mesh_ca_text(const Session& session, const MeshState& mesh) {
 Command mesh_ca_verbs(Session& session) {
   const auto given = std::make_shared<MeshCaOptions>();
   Command show{
-      .name = "show",
+      .name = "describe",
       .summary = "show the trust domain, and each CA with its stage",
       .details = {"A CA is first `next`, then `signing`, and then `retired`. Programs trust it in all three stages."},
       .flags = {{"--pem", "", "print the certificates of all CAs instead", &given->pem}, output_flag(given->output)},
-      .examples = {{"sluice mesh ca show", "whether a rotation is under way"},
-                   {"sluice mesh ca show --pem", "the bundle"}},
+      .examples = {{"sluice mesh ca describe", "whether a rotation is under way"},
+                   {"sluice mesh ca describe --pem", "the bundle"}},
       .run = [&session, given] { return show_mesh_cas(session, *given); }};
   Command rotate{
       .name = "rotate",
@@ -129,7 +129,7 @@ Command mesh_ca_verbs(Session& session) {
       .run = [&session, given] { return rotate_mesh_ca(session, *given); }};
   return {.name = "ca",
           .summary = "show or replace the CA that signs the mesh's certificates",
-          .examples = {{"sluice mesh ca show", "the CAs that programs trust"}},
+          .examples = {{"sluice mesh ca describe", "the CAs that programs trust"}},
           .commands = {std::move(show), std::move(rotate)}};
 }
 

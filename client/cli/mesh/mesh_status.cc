@@ -125,7 +125,8 @@ int show_mesh_status(Session& session, const MeshStatusFlags& given) {
   const auto survey = survey_mesh(session, client->admin(), given.name);
   if (!survey) return complain_of_service(session, "cannot read the state of the mesh", survey.error());
   if (survey->services.empty() && !given.name.empty())
-    return session.complain(fmt::format("the service '{}' has no instance with a port", visible(given.name)),
+    return session.complain(ErrorCode::not_found,
+                            fmt::format("the service '{}' has no instance with a port", visible(given.name)),
                             "`sluice service list` shows the services");
   const auto login = client->admin().auth_status(false, session.timeout()).get();
   if (login && !login->requires_login)
@@ -176,7 +177,7 @@ Command mesh_status_verb(Session& session) {
   verb.arguments = {service_argument(&given->name, false)};
   verb.flags = {output_flag(given->output)};
   verb.examples = {{"sluice mesh status", "which calls are not encrypted yet"},
-                   {"sluice mesh status --output json | jq -e 'all(.services[]; .tls)'", "the same for a script"}};
+                   {"sluice mesh status --json | jq -e 'all(.services[]; .tls)'", "the same for a script"}};
   verb.run = [given, &session] { return show_mesh_status(session, *given); };
   return verb;
 }

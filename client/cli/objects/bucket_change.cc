@@ -11,7 +11,7 @@ namespace {
 struct BucketFlags {
   std::string name;
   std::optional<std::string> max_size, ttl;
-  bool if_missing = false, dry_run = false, yes = false;
+  bool dry_run = false, yes = false;
 };
 
 std::optional<BucketLimits> typed_limits(const Session& session, const BucketFlags& given) {
@@ -43,12 +43,12 @@ int create_bucket(Session& session, const BucketFlags& given) {
   if (!client) return kFailed;
   const auto made =
       client->buckets().create({.name = given.name, .limits = *limits, .validate_only = given.dry_run}).get();
-  if (!made && !(given.if_missing && made.error().code == ErrorCode::topic_exists))
-    return complain_of_bucket(session, "cannot create the bucket", given.name, made.error());
+  if (!made && made.error().code == ErrorCode::topic_exists && session.options.if_missing)
+    return session.skipped(given.name);
+  if (!made) return complain_of_bucket(session, "cannot create the bucket", given.name, made.error());
   if (session.terminal.err)
-    session.note(made ? fmt::format("'{}' {} made, for up to {}", given.name, given.dry_run ? "could be" : "is",
-                                    size_text(made->max_bytes))
-                      : fmt::format("'{}' was there already", given.name));
+    session.note(fmt::format("'{}' {} made, for up to {}", given.name, given.dry_run ? "could be" : "is",
+                             size_text(made->max_bytes)));
   return kDone;
 }
 
@@ -89,8 +89,10 @@ int delete_bucket(Session& session, const BucketFlags& given) {
     return !found && found.error().code == ErrorCode::unknown_topic;
   };
   if (is_missing(bucket_data_topic(given.name)) && is_missing(bucket_index_topic(given.name)))
-    return session.complain(fmt::format("there is no bucket '{}'", given.name),
-                            "`sluice bucket list` shows the buckets");
+    return session.options.if_exists
+               ? session.skipped(given.name)
+               : session.complain(ErrorCode::unknown_topic, fmt::format("there is no bucket '{}'", given.name),
+                                  "`sluice bucket list` shows the buckets");
   if (!given.yes && !session.may_destroy(false, fmt::format("Delete the bucket '{}' with {}?", given.name,
                                                             bucket_content_text(*client, given.name))))
     return kFailed;
@@ -109,17 +111,13 @@ std::vector<Flag> bucket_limit_flags(BucketFlags& given) {
 
 Command bucket_create_verb(Session& session) {
   auto given = std::make_shared<BucketFlags>();
-  std::vector<Flag> flags = bucket_limit_flags(*given);
-  flags.push_back(known_as("--if-not-exists", {"--if-missing", "", "an existing bucket is no error, and stays as it is",
-                                               &given->if_missing}));
   return {.name = "create",
           .summary = "make a bucket",
           .details = {"By default a bucket takes 10 GiB, and keeps its objects for ever."},
           .arguments = {{"BUCKET", "its name: letters, digits, '_', '-'", &given->name}},
-          .flags = std::move(flags),
+          .flags = bucket_limit_flags(*given),
           .examples = {{"sluice bucket create scans --max-size 50GiB --ttl 7d", "files that end after a week"}},
           .foreign = {{"--replicas", "the number of nodes decides the replicas, as for topics"}},
-          .also = {"add", "new"},
           .run = [given, &session] { return create_bucket(session, *given); }};
 }
 
@@ -132,7 +130,6 @@ Command bucket_set_verb(Session& session) {
           .flags = bucket_limit_flags(*given),
           .examples = {{"sluice bucket set oci --max-size 200GiB", "more room for images"},
                        {"sluice bucket set scans --ttl none", "new objects stay for ever"}},
-          .also = {"alter", "edit", "update"},
           .run = [given, &session] { return set_bucket(session, *given); }};
 }
 
@@ -143,7 +140,6 @@ Command bucket_delete_verb(Session& session) {
           .arguments = {bucket_argument(&given->name)},
           .flags = {known_as("-y", {"--yes", "", "do not ask", &given->yes})},
           .examples = {{"sluice bucket delete scans", "asks first"}},
-          .also = {"rm", "remove", "del"},
           .run = [given, &session] { return delete_bucket(session, *given); }};
 }
 

@@ -129,7 +129,6 @@ Command bucket_list_verb(Session& session) {
           .flags = {output_flag(given->output)},
           .examples = {{"sluice bucket list", "USED includes the garbage"}},
           .instead = "`sluice object list BUCKET` shows the objects of one bucket",
-          .also = {"ls"},
           .run = [given, &session] { return list_buckets(session, *given); }};
 }
 
@@ -140,7 +139,7 @@ Command bucket_describe_verb(Session& session) {
           .arguments = {bucket_argument(&given->name)},
           .flags = {output_flag(given->output)},
           .examples = {{"sluice bucket describe scans", "find out why it is full"}},
-          .also = {"show", "info", "status"},
+          .also = {"status"},
           .run = [given, &session] { return describe_bucket(session, *given); }};
 }
 

@@ -56,8 +56,7 @@ int ObjectGet::read_flags() {
 int ObjectGet::choose_file() {
   if (file_.empty()) return session_.misused("FILE is empty", "name a file, or leave it out for standard output");
   if (file_ == "-" && given_.output == "json")
-    return session_.misused("--output json needs a FILE for the content",
-                            "`sluice object describe` prints only the JSON");
+    return session_.misused("--json needs a FILE for the content", "`sluice object describe` prints only the JSON");
   std::error_code error;
   if (file_ == "-" || !std::filesystem::is_directory(file_, error)) return kDone;
   // Only the last part counts, so that no name leads out of the directory.

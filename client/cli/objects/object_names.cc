@@ -1,4 +1,4 @@
-// `sluice object list`, `describe` and `remove`, which move no content.
+// `sluice object list`, `describe` and `delete`, which move no content.
 #include <fmt/core.h>
 
 #include <nlohmann/json.hpp>
@@ -12,13 +12,13 @@
 namespace sluice::cli {
 namespace {
 
-constexpr char kRemoveByPrefix[] = "sluice object list scans/2025/ -o name | xargs -rd '\\n' sluice object remove";
+constexpr char kRemoveByPrefix[] = "sluice object list scans/2025/ -o name | xargs -rd '\\n' sluice object delete";
 
 struct ObjectNameFlags {
   std::string object, output = "table";
   std::vector<std::string> objects;
   std::optional<std::int64_t> revision;
-  bool if_exists = false, damaged = false;
+  bool damaged = false;
 };
 
 /// Each object has a line. A tree of all of them would take ten times the memory.
@@ -107,7 +107,11 @@ int remove_from_bucket(const Session& session, const Bucket& bucket, const std::
   for (const ObjectPath& path : paths) {
     const auto gone = bucket.remove(path.name, given.revision).get();
     if (gone && session.terminal.err) session.note(path.text() + " is removed");
-    if (gone || (given.if_exists && gone.error().code == ErrorCode::not_found)) continue;
+    if (gone) continue;
+    if (session.options.if_exists && gone.error().code == ErrorCode::not_found) {
+      session.skipped(path.bucket + "/" + path.name);
+      continue;
+    }
     status = complain_of_bucket(session, "cannot remove " + path.text(), path.bucket, gone.error());
     if (status != kNoSuchObject) break;
     if (path.name.find_first_of("*>") != std::string::npos || path.name.ends_with('/'))
@@ -155,7 +159,6 @@ Command object_list_verb(Session& session) {
                        {"sluice object list scans/2026/ --output name", "some names, for xargs"}},
           .instead = "a prefix follows the bucket: `sluice object list BUCKET/PREFIX`",
           .aliases = {{"--recursive", ""}},
-          .also = {"ls"},
           .run = [given, &session] { return list_objects(session, *given); }};
 }
 
@@ -165,26 +168,24 @@ Command object_describe_verb(Session& session) {
           .summary = "show the size, digest and revision of an object",
           .arguments = {object_argument("", &given->object)},
           .flags = {output_flag(given->output)},
-          .examples = {{"sluice object describe scans/17.pdf --output json", "the revision, for a conditional write"}},
+          .examples = {{"sluice object describe scans/17.pdf --json", "the revision, for a conditional write"}},
           .instead = "write the object as one word: BUCKET/NAME",
-          .also = {"show", "info", "stat"},
+          .also = {"stat"},
           .run = [given, &session] { return describe_object(session, *given); }};
 }
 
 Command object_remove_verb(Session& session) {
   auto given = std::make_shared<ObjectNameFlags>();
   return {
-      .name = "remove",
+      .name = "delete",
       .summary = "remove objects",
       .details = {"The names go at once, and nothing brings them back. The bytes stay for an hour or more, so that "
                   "downloads can end. `sluice object collect BUCKET --now` frees them earlier."},
       .arguments = {object_argument(", one or more", &given->objects)},
-      .flags = {object_revision_flag(given->revision),
-                known_as("--force,-f", {"--if-exists", "", "a missing object is no error", &given->if_exists})},
-      .examples = {{"sluice object remove scans/17.pdf", "it does not ask"}, {kRemoveByPrefix, "all with a prefix"}},
+      .flags = {object_revision_flag(given->revision)},
+      .examples = {{"sluice object delete scans/17.pdf", "it does not ask"}, {kRemoveByPrefix, "all with a prefix"}},
       .foreign = {{"--recursive", kRemoveByPrefix}, {"-r", kRemoveByPrefix}},
-      .aliases = {{"--yes", ""}},
-      .also = {"rm", "delete", "del"},
+      .aliases = {{"--yes", ""}, {"--force", "--if-exists"}, {"-f", "--if-exists"}},
       .run = [given, &session] { return remove_objects(session, *given); }};
 }
 

@@ -161,10 +161,10 @@ int ObjectPut::fail(const Error& error) const {
   if (input_failed_) return fail_to_read(error.message);
   const std::string attempt = "cannot store " + path_.text(), problem = attempt + ": " + visible(error.message);
   if (error.code == ErrorCode::unknown_topic && !given_.create)
-    return session_.complain(problem, "--create makes the bucket; `sluice bucket list` shows the buckets");
+    return session_.complain(error.code, problem, "--create makes the bucket; `sluice bucket list` shows the buckets");
   if (error.code == ErrorCode::corrupt && given_.digest)
-    return session_.complain(problem, "nothing was stored; check the file and --digest");
-  if (error.code == ErrorCode::not_found) return session_.complain(problem, "run the command again");
+    return session_.complain(error.code, problem, "nothing was stored; check the file and --digest");
+  if (error.code == ErrorCode::not_found) return session_.complain(error.code, problem, "run the command again");
   return complain_of_bucket(session_, attempt, path_.bucket, error);
 }
 

@@ -66,7 +66,7 @@ bool names_object(const Session& session, const ObjectPath& path) {
 bool may_change_objects(const Session& session, std::string_view bucket) {
   if (bucket != kImageBucket) return true;
   session.complain("the bucket 'oci' holds the registry's images, so `sluice object` does not change it",
-                   "push to the registry, or use `sluice image remove`, `prune` and `collect`");
+                   "push to the registry, or use `sluice image delete`, `prune` and `collect`");
   return false;
 }
 
@@ -91,7 +91,7 @@ int complain_of_bucket(const Session& session, std::string_view attempt, std::st
   const Error shown = error.with_message(visible(error.message));
   const std::string advice = bucket_advice(error.code, bucket);
   if (advice.empty()) return session.complain(attempt, shown);
-  session.complain(fmt::format("{}: {}", attempt, shown.message), advice);
+  session.complain(error.code, fmt::format("{}: {}", attempt, shown.message), advice);
   if (error.code == ErrorCode::not_found) return kNoSuchObject;
   return error.code == ErrorCode::conflict ? kObjectConflict : kFailed;
 }

@@ -28,12 +28,13 @@ int complain_of_queue(const Session& session, std::string_view verb, std::string
   const std::string attempt = fmt::format("cannot {} the queue '{}'", verb, visible(queue));
   error.message = visible(error.message);
   if (error.code == ErrorCode::invalid_setting)
-    return session.complain(attempt + ": " + error.message, "`sluice help queue set` lists the settings");
+    return session.complain(error.code, attempt + ": " + error.message, "`sluice help queue set` lists the settings");
   if (error.code == ErrorCode::group_not_empty)
-    return session.complain(attempt + ": " + error.message,
+    return session.complain(error.code, attempt + ": " + error.message,
                             "stop its workers; `sluice queue describe QUEUE` shows them");
   if (error.code == ErrorCode::invalid_topic)
-    return session.complain(attempt + ": " + error.message, "name a topic on disk; `sluice topic list` shows them");
+    return session.complain(error.code, attempt + ": " + error.message,
+                            "name a topic on disk; `sluice topic list` shows them");
   return session.complain(attempt, error);
 }
 

@@ -56,6 +56,8 @@ int create_queue(Session& session, const QueueChangeOptions& given) {
   const auto client = session.connect();
   if (!client) return kFailed;
   const auto advice = client->admin().create_queue(spec, session.timeout()).get();
+  if (!advice && advice.error().code == ErrorCode::queue_exists && session.options.if_missing)
+    return session.skipped(given.name);
   if (!advice) return complain_of_queue(session, "create", given.name, advice.error());
   if (!advice->empty()) session.note(visible(*advice));
   return note_queue_state(session, given.name,
@@ -105,6 +107,8 @@ int delete_queue(Session& session, const QueueChangeOptions& given) {
   if (!client) return kFailed;
   const Admin admin = client->admin();
   const auto told = admin.describe_queue(given.name, session.timeout()).get();
+  if (!told && told.error().code == ErrorCode::unknown_queue && session.options.if_exists)
+    return session.skipped(given.name);
   if (told && std::ranges::count(told->workers, "kafka", &QueueDescription::Worker::protocol) != 0)
     session.note(
         fmt::format("warning: share consumers of '{}' are running. Unless you stop them first, they create the queue "
@@ -121,6 +125,8 @@ int delete_queue(Session& session, const QueueChangeOptions& given) {
     if (!session.may_destroy(false, question)) return kFailed;
   }
   const auto deleted = admin.delete_queue(given.name, session.timeout()).get();
+  if (!deleted && deleted.error().code == ErrorCode::unknown_queue && session.options.if_exists)
+    return session.skipped(given.name);
   if (!deleted) return complain_of_queue(session, "delete", given.name, deleted.error());
   return note_queue_state(session, given.name, "is deleted");
 }
@@ -131,8 +137,7 @@ Argument queue_settings_argument(std::vector<std::string>& into) {
           &into,
           false,
           Completes::nothing,
-          {"attempts=", "backoff=", "from=", "isolation=", "keep=", "lease=", "per_key=", "running=", "timeout="},
-          "--set"};
+          {"attempts=", "backoff=", "from=", "isolation=", "keep=", "lease=", "per_key=", "running=", "timeout="}};
 }
 
 Flag queue_topic_flag(std::vector<std::string>& into) {
@@ -146,7 +151,7 @@ Command queue_create_verb(Session& session) {
   auto given = std::make_shared<QueueChangeOptions>();
   Command verb;
   verb.name = "create";
-  verb.also = {"add", "declare"};
+  verb.also = {"declare"};
   verb.summary = "make a queue with its topics and settings";
   verb.details = {"The first worker also creates its queue, with the defaults.", kQueueSettingsHelp};
   verb.arguments = {queue_argument(given->name), queue_settings_argument(given->settings)};
@@ -164,7 +169,6 @@ Command queue_set_verb(Session& session) {
   auto given = std::make_shared<QueueChangeOptions>();
   Command verb;
   verb.name = "set";
-  verb.also = {"alter", "edit"};
   verb.summary = "change a queue's settings or topics";
   verb.details = {"It makes all changes or none. The workers must stop only for --remove-topic.", kQueueSettingsHelp};
   verb.arguments = {queue_argument(given->name), queue_settings_argument(given->settings)};
@@ -217,7 +221,6 @@ Command queue_delete_verb(Session& session) {
   auto given = std::make_shared<QueueChangeOptions>();
   Command verb;
   verb.name = "delete";
-  verb.also = {"rm", "remove", "del"};
   verb.summary = "delete a queue with its jobs and settings";
   verb.details = {
       "Its workers end, and its topics keep their records. A worker that starts later creates the queue anew, and "

@@ -44,6 +44,7 @@ int complain_of_job_state(const Session& session, const Admin& admin, const Queu
     const auto page = admin.peek_jobs(given.name, {.job = *given.job}, session.timeout()).get();
     if (page && !page->jobs.empty() && !page->jobs.front().record)
       return session.complain(
+          ErrorCode::not_found,
           fmt::format("there is no job {}: the topic has no record at this offset", visible(*given.job)),
           "`sluice queue peek QUEUE` shows the ids");
   }

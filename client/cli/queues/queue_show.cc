@@ -36,8 +36,11 @@ ordered_json job_counts_json(const JobCounts& jobs) {
 }
 
 ordered_json queue_info_json(const QueueInfo& queue) {
-  ordered_json json = {
-      {"queue", queue.name}, {"topics", queue.topics}, {"paused", queue.paused}, {"complete", queue.complete}};
+  ordered_json json = {{"queue", queue.name},
+                       {"name", queue.name},
+                       {"topics", queue.topics},
+                       {"paused", queue.paused},
+                       {"complete", queue.complete}};
   json.update(job_counts_json(queue.jobs));
   if (queue.has_gaps) json["has_gaps"] = true;
   return json;
@@ -199,7 +202,6 @@ Command queue_list_verb(Session& session) {
   auto given = std::make_shared<QueueShowOptions>();
   Command verb;
   verb.name = "list";
-  verb.also = {"ls"};
   verb.summary = "list the queues with their jobs and workers";
   verb.details = {
       "READY includes the records that the queue has not read. WAITING jobs are delayed, or wait for their retry. "
@@ -221,7 +223,6 @@ Command queue_describe_verb(Session& session) {
   auto given = std::make_shared<QueueShowOptions>();
   Command verb;
   verb.name = "describe";
-  verb.also = {"info", "show"};
   verb.summary = "show a queue's settings, partitions and workers, and why nothing moves";
   verb.details = {
       "BLOCKED jobs wait for an earlier job of their key. SPOOL is the disk space for copies of waiting and dead jobs.",

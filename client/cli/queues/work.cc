@@ -94,7 +94,8 @@ int Working::begin(const Client& client) {
   for (const TopicPattern& topic : topics_) options.topics.push_back(topic.text());
   auto worker = client.work(options, [runs = runs_](Job job) { runs->run(std::move(job)); }, session_.timeout()).get();
   if (!worker && worker.error().code == ErrorCode::unknown_topic && !given_.create)
-    return session_.complain(visible(worker.error().message), "`sluice topic create NAME` makes it, or give --create");
+    return session_.complain(worker.error().code, visible(worker.error().message),
+                             "`sluice topic create NAME` makes it, or give --create");
   if (!worker) return complain_of_queue(session_, "work on", given_.queue, worker.error());
   worker_ = std::move(*worker);
   agent::note_briefly(fmt::format("working on the queue '{}'", visible(given_.queue)));

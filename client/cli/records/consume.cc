@@ -27,7 +27,10 @@ struct Reach {
 
 class Consuming {
  public:
-  Consuming(Session& session, const ConsumeOptions& given) : session_(session), given_(given) {}
+  Consuming(Session& session, const ConsumeOptions& given, const ReadChoice& choice)
+      : session_(session), given_(given), format_(choice.format), from_(choice.from.value_or(From())) {
+    if (choice.end_ms) to_ = From{From::At::time, *choice.end_ms};
+  }
   int run();
 
  private:
@@ -64,14 +67,7 @@ class Consuming {
 };
 
 int Consuming::check_flags() {
-  auto format = RecordFormat::parse(given_.format);
-  if (!format) return session_.misused(format.error().message, "for example --format '%k %v\\n', or json");
-  format_ = std::move(*format);
-  if (given_.since && given_.from != "start")
-    return session_.misused("--from and --since exclude each other", "choose one");
-  auto from = given_.since ? parse_since(*given_.since, wall_ms()) : parse_from(given_.from, wall_ms());
-  if (!from) return session_.misused(from.error().message, "for example --from @-5m");
-  from_ = *from;
+  if (to_ && given_.to) return session_.misused("--to and --until exclude each other", "choose one");
   if (given_.to) {
     const auto to = parse_from(*given_.to, wall_ms());
     if (!to) return session_.misused(to.error().message, "for example --to @-5m, or an offset");
@@ -79,8 +75,6 @@ int Consuming::check_flags() {
     if (to_->at == from_.at && (to_->at == From::At::offset || to_->at == From::At::time) && to_->value < from_.value)
       return session_.misused("--to is before the place where reading begins", "reading goes from --from up to --to");
   }
-  if (given_.count && *given_.count <= 0)
-    return session_.misused("--count is a number from 1 on", "leave it out for all");
   left_ = given_.count.value_or(0);
   return kDone;
 }
@@ -100,7 +94,7 @@ int Consuming::find_reaches(Client& client) {
   if (!topics) return session_.complain(attempt, topics.error());
   if (topics->size() != 1 || topics->front().name != given_.topic)
     return session_.misused(fmt::format("'{}' is a pattern, and consume reads one topic", given_.topic),
-                            "`sluice tail` takes patterns");
+                            "`sluice tail` takes patterns; with --until now, it reads the stored records and ends");
   const auto count = static_cast<std::int64_t>(topics->front().partitions.size());
   if (given_.partition && (*given_.partition < 0 || *given_.partition >= count))
     return session_.complain(fmt::format("'{}' has no partition {}", given_.topic, *given_.partition),
@@ -294,6 +288,7 @@ Result<Ranges> readable_ranges(const Session& session, const Admin& admin, const
 
 Command consume_verb(Session& session) {
   auto given = std::make_shared<ConsumeOptions>();
+  given->format = "%v\\n";
   Command verb;
   verb.name = "consume";
   verb.summary = "write the records of a topic to standard output";
@@ -325,21 +320,11 @@ Command consume_verb(Session& session) {
                 "start, end, an offset, -N for the last N of each partition, or @TIME: @2026-11-24T12:00, @1764000000 "
                 "(seconds, or ms), @-5m [start]",
                 &given->from}),
-      {"--since", "TIME", "5m, 2h or 1d ago, or a time as in --from", &given->since},
+      {"--since", "TIME", "5m, 2h or 1d ago, or a time as in --from", &given->times.since},
       {"--to", "WHERE",
        "stop before this place: an offset, @TIME or others as in --from. With --follow it may be in the future",
        &given->to},
-      known_as("-k", {"--key", "KEY", "only records with exactly this key", &given->filter.key}),
-      {"--grep", "TEXT",
-       "only records that have this text in their value. It is plain text and no pattern; bytes are compared, so it is "
-       "found in binary values, too",
-       &given->filter.text},
-      {"--text", "TEXT", "only records that have this text in their key, value or headers, as in the console",
-       &given->filter.anywhere},
-      {"--where", "CONDITIONS", "only records that meet them, as in the console: 'key = 17 or value.total < 0'",
-       &given->filter.where},
-      {"--ignore-case,-i", "", "--text and --where take letters in either case, and --grep the letters A to Z",
-       &given->filter.ignore_case},
+      {"--until", "TIME", "the last time to read, as for --since; or now", &given->times.until},
       known_as("-p", {"--partition", "N", "this one alone [all]", &given->partition}),
       known_as("-n,-c,--num,--max-messages", {"--count", "N", "end after so many records were written", &given->count}),
       {"--follow", "", "go on behind the end", &given->follow},
@@ -352,8 +337,10 @@ Command consume_verb(Session& session) {
                 {},
                 Completes::groups}),
       known_as("--output,-f", {"--format", "F", "what to write of each record, or json ['%v\\n']", &given->format})};
+  given->add_filter_flags(verb);
   verb.aliases = {{"--from-beginning", ""}, {"-e", ""}, {"-q", ""}, {"-u", ""}, {"-J", "--format json"}};
   verb.foreign = {{"--isolation-level", "only committed records are read, unless --uncommitted is given"},
+                  {"-f", "-f takes the next word as a format here; --follow waits for new records"},
                   {"--last", "--from -1 reads the last record of each partition"},
                   {"-Z", "--format json writes null for a missing key or value"},
                   {"-K", "--format '%k:%v\\n' writes the keys, too"},
@@ -363,21 +350,21 @@ Command consume_verb(Session& session) {
   verb.examples = {
       {"sluice consume orders", "all values, a line each"},
       {"sluice consume orders --from -10 --format '%D %k %v\\n'", "the last ten of each partition, with time and key"},
-      {"sluice consume orders --from @-2h --to @-1h --key 17", "what happened to one order within an hour"},
+      {"sluice consume orders --since 2h --until 1h --key 17", "what happened to one order within an hour"},
       {"sluice consume orders --grep 'not found' -i --count 3", "the first three with that text, in any case"},
       {"sluice consume orders --where 'value.total < 0 or value.state = failed'", "by fields of their JSON"},
       {"sluice consume orders --group billing --follow", "go on where the group 'billing' was"},
-      {"sluice consume orders --from @-5m --follow --format json | jq .value", "from five minutes ago on, as JSON"}};
+      {"sluice consume orders --from @-5m --follow --json | jq .value", "from five minutes ago on, as JSON"}};
   verb.run = [given, &session] {
     given->topic = given->topics.front();
     if (given->topics.size() > 1 && !given->group)
       return session.misused(fmt::format("'{}' is a second topic, and consume reads one", given->topics[1]),
                              "add --group GROUP, or use `sluice tail`");
-    if (const auto sound = given->filter.prepare(); !sound)
-      return session.misused(sound.error().message, "for example --where 'key = 17 or value.state = failed' -i");
-    const int status = given->group ? consume_in_group(session, *given) : Consuming(session, *given).run();
-    for (const std::string& note : given->filter.left_out()) session.note(note);
-    return status;
+    if (given->times.since && given->from.value_or("start") != "start")
+      return session.misused("--from and --since exclude each other", "choose one");
+    return given->run(session, [&](const ReadChoice& choice) {
+      return given->group ? consume_in_group(session, *given, choice) : Consuming(session, *given, choice).run();
+    });
   };
   return verb;
 }

@@ -8,17 +8,16 @@
 
 #include "client/cli/base/ranges.h"
 #include "client/cli/base/session.h"
-#include "client/cli/records/record_filter.h"
+#include "client/cli/records/read_flags.h"
 
 namespace sluice::cli {
 
-struct ConsumeOptions {
-  std::string topic, from = "start", format = "%v\\n";
+struct ConsumeOptions : ReadFlags {
+  std::string topic;
   std::vector<std::string> topics;  ///< `topic` is the first one; only a group reads several
-  std::optional<std::string> since, to, group;
-  std::optional<std::int64_t> partition, count;
-  RecordFilter filter = {};
-  bool follow = false, uncommitted = false;
+  std::optional<std::string> to, group;
+  std::optional<std::int64_t> partition;
+  bool follow = false;
 };
 
 /// The ranges that the flags let a reader see. Tells the user if an open transaction holds records back.
@@ -26,6 +25,6 @@ Result<Ranges> readable_ranges(const Session& session, const Admin& admin, const
                                const std::string& topic, const std::vector<std::int32_t>& partitions);
 
 /// Reads as a member of the consumer group `given.group`. Returns the exit status.
-int consume_in_group(Session& session, const ConsumeOptions& given);
+int consume_in_group(Session& session, const ConsumeOptions& given, const ReadChoice& choice);
 
 }  // namespace sluice::cli

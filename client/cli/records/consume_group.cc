@@ -6,11 +6,13 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "client/cli/base/moment.h"
 #include "client/cli/base/ranges.h"
 #include "client/cli/records/consume.h"
 #include "client/cli/records/reading.h"
+#include "protocol/base/shell_word.h"
 
 namespace sluice::cli {
 namespace {
@@ -19,20 +21,22 @@ constexpr auto kPositionsEvery = std::chrono::milliseconds(500);  ///< between t
 
 class GroupConsuming {
  public:
-  GroupConsuming(Session& session, const ConsumeOptions& given) : session_(session), given_(given) {}
+  GroupConsuming(Session& session, const ConsumeOptions& given, const ReadChoice& choice)
+      : session_(session), given_(given), choice_(choice) {}
   int run();
 
  private:
   int check_flags();
   int find_ends(const Admin& admin);
+  void note_positions(const Admin& admin) const;
   bool take(Reading& reading, const Batch& batch);
   bool has_processed_all(Reading& reading, const Admin& admin);
 
   Session& session_;
   const ConsumeOptions& given_;
+  const ReadChoice& choice_;
   const std::string attempt_ =
       fmt::format("cannot consume '{}' in the group '{}'", fmt::join(given_.topics, "', '"), *given_.group);
-  RecordFormat format_;
   Position from_;
   std::map<std::pair<std::string, std::int32_t>, std::int64_t> ends_;  ///< of all partitions at the start
   std::int64_t left_ = -1;
@@ -40,24 +44,18 @@ class GroupConsuming {
 };
 
 int GroupConsuming::check_flags() {
-  auto format = RecordFormat::parse(given_.format);
-  if (!format) return session_.misused(format.error().message, "for example --format '%k %v\\n', or json");
-  format_ = std::move(*format);
   if (given_.group->empty()) return session_.misused("--group is empty", "name the group, for example --group billing");
-  if (given_.partition || given_.to)
-    return session_.misused(fmt::format("{} and --group exclude each other", given_.partition ? "--partition" : "--to"),
+  if (given_.partition || given_.to || choice_.end_ms)
+    return session_.misused(fmt::format("{} and --group exclude each other", given_.partition ? "--partition"
+                                                                             : given_.to      ? "--to"
+                                                                                              : "--until"),
                             "a group shares the partitions among its members, and reads on where it was");
-  if (given_.since && given_.from != "start")
-    return session_.misused("--from and --since exclude each other", "choose one");
-  auto from = given_.since ? parse_since(*given_.since, wall_ms()) : parse_from(given_.from, wall_ms());
-  if (!from) return session_.misused(from.error().message, "for example --from @-5m");
-  const auto place = place_in_all(*from);
+  const auto place = place_in_all(choice_.from.value_or(From()));
   if (!place)
-    return session_.misused(fmt::format("'{}' is a place in one partition, and a group reads all", given_.from),
-                            "--from takes start, end or @TIME here; `sluice group reset` sets other positions");
+    return session_.misused(
+        fmt::format("'{}' is a place in one partition, and a group reads all", given_.from.value_or("")),
+        "--from takes start, end or @TIME here; `sluice group reset` sets other positions");
   from_ = *place;
-  if (given_.count && *given_.count <= 0)
-    return session_.misused("--count is a number from 1 on", "leave it out for all");
   left_ = given_.count.value_or(-1);
   return kDone;
 }
@@ -66,7 +64,8 @@ int GroupConsuming::find_ends(const Admin& admin) {
   auto topics = admin.list_topics(given_.topics, session_.timeout()).get();
   if (!topics) return session_.complain(attempt_, topics.error());
   if (topics->empty() && !given_.follow)
-    return session_.complain(attempt_ + ": no topic matches", "`sluice topic list` shows them; --follow waits for one");
+    return session_.complain(ErrorCode::unknown_topic, attempt_ + ": no topic matches",
+                             "`sluice topic list` shows them; --follow waits for one");
   for (const TopicInfo& topic : *topics) {
     std::vector<std::int32_t> partitions;
     for (std::size_t nth = 0; nth < topic.partitions.size(); ++nth)
@@ -78,11 +77,31 @@ int GroupConsuming::find_ends(const Admin& admin) {
   return kDone;
 }
 
+/// Committed positions win over --from and --since, which surprises a user who wants to read old records again.
+void GroupConsuming::note_positions(const Admin& admin) const {
+  const auto told = admin.describe_group(*given_.group, session_.timeout()).get();
+  if (!told) return;
+  std::set<std::string> topics;
+  for (const GroupPartition& one : told->partitions)
+    if (one.position >= 0 && ends_.contains({one.partition.topic, one.partition.partition}))
+      topics.insert(one.partition.topic);
+  if (topics.empty()) return;
+  const From from = choice_.from.value_or(From());
+  const std::string place = from.at == From::At::time  ? "@" + moment_text(from.value)
+                            : from.at == From::At::end ? "end"
+                                                       : "start";
+  session_.note(
+      fmt::format("the group has positions, and {} applies only to partitions without one; `sluice group reset {} "
+                  "--topic {} --to {}` moves them",
+                  given_.times.since ? "--since" : "--from", shell_word(visible(*given_.group)),
+                  fmt::join(topics, " --topic "), place));
+}
+
 /// Returns false after the last record of --count. The rest of the batch remains for the group.
 bool GroupConsuming::take(Reading& reading, const Batch& batch) {
   for (const Record& record : batch) {
     if (!given_.filter.takes(record)) continue;
-    reading.write(format_, record);
+    reading.write(choice_.format, record);
     if (left_ < 0) continue;
     if (--left_ != 0) continue;
     reading.processed_before(record.offset + 1);
@@ -115,6 +134,7 @@ int GroupConsuming::run() {
   if (!client) return kFailed;
   const Admin admin = client->admin();
   if (const int wrong = find_ends(admin); wrong != kDone) return wrong;
+  if (choice_.from) note_positions(admin);
   if (!given_.filter.takes_all()) session_.note("records that do not match count as processed by the group, too");
   Reading reading(
       session_, attempt_,
@@ -135,6 +155,8 @@ int GroupConsuming::run() {
 
 }  // namespace
 
-int consume_in_group(Session& session, const ConsumeOptions& given) { return GroupConsuming(session, given).run(); }
+int consume_in_group(Session& session, const ConsumeOptions& given, const ReadChoice& choice) {
+  return GroupConsuming(session, given, choice).run();
+}
 
 }  // namespace sluice::cli

@@ -8,12 +8,13 @@
 #include <algorithm>
 #include <cstring>
 #include <memory>
+#include <set>
 #include <thread>
 
-#include "client/cli/base/headers.h"
 #include "client/cli/base/line_reader.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/base/topic_facts.h"
+#include "client/cli/base/typed_input.h"
 #include "client/cli/base/whole_file.h"
 #include "client/cli/records/due_header.h"
 #include "client/cli/records/input_file.h"
@@ -81,6 +82,7 @@ class Producing {
   Step take(const LineReader& reader);
   Step look_at_start(std::string_view& line);
   void look_at_returns(std::string_view line, std::uint64_t number);
+  void look_at_unknown(std::vector<std::string> fields, std::uint64_t number);
   void look_at_time(std::int64_t time_ms, std::uint64_t number);
   void look_at_due_time(const Header& header);
   Step take_line(std::string_view line, std::uint64_t number);
@@ -113,7 +115,8 @@ class Producing {
   std::uint64_t bytes_ = 0;
   std::uint64_t last_line_ = 0;  ///< number of the last line that was sent
   std::uint64_t too_old_ = 0;    ///< records that retention will delete soon
-  bool told_unknown_ = false, told_returns_ = false, told_due_time_ = false;
+  std::set<std::string> told_unknown_;
+  bool told_returns_ = false, told_due_time_ = false;
   std::vector<PartitionDescription> partitions_before_;
 };
 
@@ -140,8 +143,8 @@ int Producing::check_flags() {
     delimiter_ = *delimiter;
   }
   for (const std::string& text : given_.headers) {
-    auto header = header_of(text);
-    if (!header) return wants_header(session_, text);
+    auto header = header_of(session_, text);
+    if (!header) return kUsage;
     headers_.push_back(*header);
   }
   if (std::ranges::count(headers_, kTraceparent, &Header::key) == 0)
@@ -195,7 +198,7 @@ int Producing::look_at_topic(Client& client) {
   }
   if (!told) {
     if (told.error().code == ErrorCode::unknown_topic)
-      return session_.complain(fmt::format("there is no topic '{}'", given_.topic),
+      return session_.complain(ErrorCode::unknown_topic, fmt::format("there is no topic '{}'", given_.topic),
                                fmt::format("`sluice topic create {}` makes it, or give --create", given_.topic));
     return session_.complain(fmt::format("cannot produce to '{}'", given_.topic), told.error());
   }
@@ -235,7 +238,7 @@ Producing::Step Producing::publish(const Message& message, std::uint64_t number)
     return broken(
         number,
         fmt::format("it has {}, and '{}' takes {} at once", size_text(size), given_.topic, size_text(most_message_)),
-        fmt::format("split it, or `sluice topic alter {} --set max.message.bytes=BYTES`; `sluice object put` stores a "
+        fmt::format("split it, or `sluice topic set {} max.message.bytes=BYTES`; `sluice object put` stores a "
                     "file of any size",
                     given_.topic));
   for (const Header& header : message.headers) look_at_due_time(header);
@@ -277,12 +280,9 @@ Producing::Step Producing::take_line(std::string_view line, std::uint64_t number
 Producing::Step Producing::take_json(std::string_view line, std::uint64_t number) {
   if (is_blank(line)) return Step::go_on;
   auto read = read_json(line);
-  if (read && !read->unknown.empty() && !std::exchange(told_unknown_, true)) {
-    progress_->clear();
-    session_.note(fmt::format("line {}: {}; it is left out", number, read->unknown));
-  }
+  if (read) look_at_unknown(std::move(read->unknown), number);
   if (read) look_at_time(read->timestamp_ms, number);
-  if (!read) return broken(number, read.error().message, "`sluice consume TOPIC --format json` writes such lines");
+  if (!read) return broken(number, read.error().message, "`sluice consume TOPIC --json` writes such lines");
   std::vector<Header> headers = headers_;
   if (std::ranges::count(read->headers, kTraceparent, &RecordToPublish::Field::name) != 0)
     headers.resize(given_.headers.size());  // the record stays in its own trace
@@ -294,6 +294,16 @@ Producing::Step Producing::take_json(std::string_view line, std::uint64_t number
   if (read->value) message.value = *read->value;
   if (given_.partition) message.partition = static_cast<std::int32_t>(*given_.partition);
   return publish(message, number);
+}
+
+void Producing::look_at_unknown(std::vector<std::string> fields, std::uint64_t number) {
+  constexpr std::size_t kMostNamed = 20;
+  std::erase_if(fields, [&](const std::string& name) {
+    return told_unknown_.size() == kMostNamed || !told_unknown_.insert(name).second;
+  });
+  if (fields.empty()) return;
+  progress_->clear();
+  session_.note(fmt::format("line {}: {}", number, dropped_fields_text(fields)));
 }
 
 void Producing::look_at_due_time(const Header& header) {
@@ -310,7 +320,7 @@ void Producing::look_at_time(std::int64_t time_ms, std::uint64_t number) {
   if (++too_old_ != 1) return;
   progress_->clear();
   session_.note(fmt::format(
-      "line {} has the time {}, and '{}' keeps records for {}: it will be deleted soon. `sluice topic alter {} --set "
+      "line {} has the time {}, and '{}' keeps records for {}: it will be deleted soon. `sluice topic set {} --set "
       "retention.ms=-1` keeps them all",
       number, moment_text(time_ms), given_.topic, duration_text(retention_.ms), given_.topic));
 }
@@ -339,6 +349,8 @@ Producing::Step Producing::look_at_start(std::string_view& line) {
     return broken(1, "the input is UTF-16, and UTF-8 is expected", "`iconv -f UTF-16 -t UTF-8 FILE` converts it");
   if (opens_json(line))
     session_.note("the input looks like JSON over several lines, but each line is a record; --whole sends it as one");
+  if (session_.options.json && !json_ && line.starts_with(R"({"topic":)"))
+    session_.note("each line becomes a value, because --json is only for the output; --format json reads records");
   if (utf16) session_.note("the input looks like UTF-16; its bytes are sent as they are");
   return Step::go_on;
 }
@@ -364,6 +376,10 @@ void Producing::read(int fd) {
     if (got == LineReader::Got::failed) {
       broken(reader.number() + 1, fmt::format("the input cannot be read: {}", std::strerror(reader.failure())),
              "look at the input");
+      return;
+    }
+    if (got == LineReader::Got::cut) {
+      broken(reader.number() + 1, kCutLine, "save the text in a file, and give --file FILE");
       return;
     }
     if (got == LineReader::Got::too_long) {

@@ -16,7 +16,7 @@ Command produce_verb(Session& session) {
       "Every line is a record's value, without its line feed: an empty line is an empty value, the last line needs no "
       "line feed, and NUL bytes and all others stand for themselves. Only a byte-order mark at the start is left out. "
       "Values with line feeds in them, records without a value and headers of their own come with --format json, as "
-      "`sluice consume --format json` writes them; blank lines between them are skipped.",
+      "`sluice consume --json` writes them; blank lines between them are skipped.",
       "It ends once a record is refused, and tells how many were not acknowledged, which was the first, and up to "
       "which "
       "line the others were sent; the exit status is 0 only if all were."};
@@ -60,7 +60,7 @@ Command produce_verb(Session& session) {
                    {"sluice produce prices '' --key plum --tombstones", "delete a key of a compacted topic"},
                    {"sluice produce orders --file order.json --whole", "a file as one record"},
                    {"echo '17:paid' | sluice produce orders --key-delimiter :", "the key 17 and the value paid"},
-                   {"sluice consume orders --format json | sluice produce copy --create --format json",
+                   {"sluice consume orders --json | sluice produce copy --create --format json",
                     "copy a topic, keys and headers too"}};
   verb.aliases = {{"-l", "--file"}, {"-q", ""}};
   verb.foreign = {{"--property", "--key-delimiter says what stands between key and value: --key-delimiter :"},

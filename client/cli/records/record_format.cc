@@ -67,7 +67,7 @@ Result<std::string> unescaped(std::string_view text) {
 
 Result<RecordFormat> RecordFormat::parse(std::string_view text) {
   RecordFormat format;
-  if (same_word(text, "json")) {
+  if (same_word(text, "json") || same_word(text, "jsonl") || same_word(text, "ndjson")) {
     format.json_ = true;
     return format;
   }

@@ -17,7 +17,7 @@ namespace sluice::cli {
 
 class RecordFormat {
  public:
-  /// `json` means JSON; any other text is a format. Errors: invalid_argument.
+  /// `json`, `jsonl` and `ndjson` mean JSON; any other text is a format. Errors: invalid_argument.
   static Result<RecordFormat> parse(std::string_view text);
   void write(const Record& record, std::string& into) const;
   bool is_json() const { return json_; }

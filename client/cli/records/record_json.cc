@@ -6,9 +6,10 @@
 #include <array>
 #include <cctype>
 #include <nlohmann/json.hpp>
-#include <numeric>
 
+#include "client/cli/base/spelling.h"
 #include "protocol/base/base64.h"
+#include "protocol/base/plain_text.h"
 #include "protocol/base/utf8.h"
 
 namespace sluice::cli {
@@ -53,40 +54,22 @@ Result<std::vector<RecordToPublish::Field>> read_headers(const json& headers) {
 constexpr std::array<std::string_view, 9> kFields{"topic", "partition",    "offset",  "timestamp_ms", "key",
                                                   "value", "value_base64", "headers", "key_base64"};
 
-/// Whether one name is a misspelling of the other: one letter is wrong, extra or missing, or letters are swapped.
-bool is_misspelt(std::string_view one, std::string_view other) {
-  if (std::ranges::is_permutation(one, other)) return true;
-  std::vector<std::size_t> row(other.size() + 1);
-  std::iota(row.begin(), row.end(), std::size_t{0});
-  for (std::size_t i = 1; i <= one.size(); ++i) {
-    std::size_t corner = std::exchange(row[0], i);
-    for (std::size_t j = 1; j <= other.size(); ++j) {
-      const std::size_t changed = corner + (one[i - 1] == other[j - 1] ? 0 : 1);
-      corner = std::exchange(row[j], std::min({row[j] + 1, row[j - 1] + 1, changed}));
-    }
-  }
-  return row.back() <= 1;
-}
-
 /// Returns the field that a misspelt name means, or a word of other tools.
-std::string_view meant_by(std::string name) {
+std::string meant_by(std::string name) {
   std::ranges::transform(name, name.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
   constexpr std::pair<std::string_view, std::string_view> kOthers[] = {
       {"timestamp", "timestamp_ms"}, {"ts", "timestamp_ms"}, {"time", "timestamp_ms"}, {"timestampms", "timestamp_ms"},
       {"payload", "value"},          {"message", "value"},   {"header", "headers"}};
   for (const auto& [other, field] : kOthers)
-    if (name == other) return field;
-  for (const std::string_view field : kFields)
-    if (name.size() > 2 && is_misspelt(name, field)) return field;
-  return {};
+    if (name == other) return std::string(field);
+  return nearest_word(name, {kFields.begin(), kFields.end()});
 }
 
-std::string unknown_field(const json& record) {
-  for (const auto& [name, value] : record.items()) {
-    if (std::ranges::find(kFields, name) != kFields.end()) continue;
-    const std::string_view meant = meant_by(name);
-    if (!meant.empty()) return fmt::format("\"{}\" is no field of a record; \"{}\" is", name, meant);
-  }
+/// Explains the first of the names that is close to a field.
+std::string near_miss_in(const std::vector<std::string>& names) {
+  for (const std::string& name : names)
+    if (const std::string meant = meant_by(name); !meant.empty())
+      return fmt::format("\"{}\" is no field of a record; \"{}\" is", visible(name), meant);
   return {};
 }
 
@@ -154,6 +137,17 @@ void write_json(const Record& record, std::string& into) {
   into += "]}";
 }
 
+std::string dropped_fields_text(const std::vector<std::string>& names) {
+  constexpr std::size_t kMostNameBytes = 64;
+  const std::string miss = near_miss_in(names);
+  std::string text;
+  for (const std::string& name : names)
+    text += fmt::format("{}\"{}\"", text.empty() ? "" : ", ", visible(name.substr(0, kMostNameBytes)));
+  return fmt::format("{} {} left out, because {}. With --format lines, the whole line becomes the value", text,
+                     names.size() == 1 ? "is" : "are",
+                     miss.empty() ? R"(a record has only "key", "value", "headers" and "timestamp_ms")" : miss);
+}
+
 Result<RecordToPublish> read_json(std::string_view line) {
   json read;
   try {
@@ -165,13 +159,15 @@ Result<RecordToPublish> read_json(std::string_view line) {
   }
   if (!read.is_object()) return no_record(read);
   RecordToPublish record;
-  record.unknown = unknown_field(read);
+  for (const auto& field : read.items())
+    if (std::ranges::count(kFields, field.key()) == 0) record.unknown.push_back(field.key());
   auto key = read_bytes(read, "key");
   if (!key) return key.error();
   auto value = read_bytes(read, "value");
   if (!value) return value.error();
   if (!read.contains("value") && !read.contains("value_base64")) {
-    if (!record.unknown.empty()) return wrong("it has no \"value\"; " + record.unknown);
+    if (const std::string miss = near_miss_in(record.unknown); !miss.empty())
+      return wrong("it has no \"value\"; " + miss);
     if (!read.contains("key") && !read.contains("key_base64")) return no_record(read);
     return wrong("it has no \"value\"; a record without one is written \"value\":null");
   }

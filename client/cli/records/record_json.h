@@ -31,9 +31,11 @@ struct RecordToPublish {
   };
   std::optional<std::string> key, value;
   std::vector<Field> headers;
-  std::int64_t timestamp_ms = -1;  ///< -1: none is given, or the record had none
-  std::string unknown = {};        ///< the first unknown field, which is ignored, and its likely meaning
+  std::int64_t timestamp_ms = -1;         ///< -1: none is given, or the record had none
+  std::vector<std::string> unknown = {};  ///< the fields that are ignored
 };
+/// The warning about unknown fields, with the likely meaning of a misspelt one.
+std::string dropped_fields_text(const std::vector<std::string>& names);
 /// Errors: malformed, with the reason.
 Result<RecordToPublish> read_json(std::string_view line);
 

@@ -11,7 +11,7 @@
 #include <mutex>
 #include <thread>
 
-#include "client/cli/base/headers.h"
+#include "client/cli/base/typed_input.h"
 #include "client/cli/records/shell_command.h"
 #include "client/cli/verbs.h"
 #include "protocol/base/words.h"
@@ -27,7 +27,7 @@ constexpr std::int32_t kBroken = 500, kLate = 504;  ///< the numbers of HTTP
 
 struct ReplyOptions {
   std::string subject;
-  std::optional<std::string> body, command;
+  std::optional<std::string> body, file, command;
   std::vector<std::string> headers;
   std::int64_t max_in_flight = 16;
   std::optional<std::int64_t> count;
@@ -125,8 +125,8 @@ int check(const Session& session, const ReplyOptions& given, std::vector<OwnedHe
                            "requests beyond it are told that all are busy");
   if (given.count && *given.count <= 0) return session.misused("--count is a number from 1 on", "leave it out for all");
   for (const std::string& text : given.headers) {
-    auto header = header_of(text);
-    if (!header) return wants_header(session, text);
+    auto header = header_of(session, text);
+    if (!header) return kUsage;
     headers.push_back({std::string(header->key), std::string(*header->value)});
   }
   return kDone;
@@ -203,6 +203,7 @@ Command reply_verb(Session& session) {
   verb.arguments = {{"SUBJECT", "what is served: letters, digits, '.', '_', '-'", &given->subject},
                     {"BODY", "the answer to every request", &given->body, false}};
   verb.flags = {
+      {"--file", "PATH", "the body is the bytes of this file; - is standard input", &given->file, {}, Completes::files},
       {"--echo", "", "answer with the request's own body", &given->echo},
       {"--command", "COMMAND", "answer with what this shell command writes", &given->command},
       known_as("-H", {"--header", "NAME=VALUE", "a header of each reply, as often as needed", &given->headers}),
@@ -214,7 +215,10 @@ Command reply_verb(Session& session) {
       {"--count", "N", "end after so many requests", &given->count}};
   verb.examples = {{"sluice reply time.now --command 'date -u'", "a command for each request"},
                    {"sluice reply test --echo", "every request comes back"}};
-  verb.run = [given, &session] { return reply(session, *given); };
+  verb.run = [given, &session] {
+    const int status = read_value(session, given->file, given->body);
+    return status == kDone ? reply(session, *given) : status;
+  };
   return verb;
 }
 

@@ -9,7 +9,7 @@
 #include <cstring>
 #include <memory>
 
-#include "client/cli/base/headers.h"
+#include "client/cli/base/typed_input.h"
 #include "client/cli/records/record_json.h"
 #include "client/cli/verbs.h"
 #include "client/telemetry/trace_context.h"
@@ -23,7 +23,7 @@ constexpr int kNobody = 3, kBusy = 4, kTooLate = 5, kServiceError = 6;
 
 struct RequestOptions {
   std::string subject, output = "raw", versions, key;
-  std::optional<std::string> body;
+  std::optional<std::string> body, file;
   std::vector<std::string> headers;
 };
 
@@ -45,6 +45,8 @@ Result<std::string> read_input(std::chrono::milliseconds timeout) {
     if (got < 0)
       return Error{ErrorCode::io_error, fmt::format("standard input cannot be read: {}", std::strerror(errno)), false,
                    0};
+    if (refuses_cut_line(STDIN_FILENO, {piece, static_cast<std::size_t>(got)}))
+      return Error{ErrorCode::too_large, fmt::format("{}; --file reads a file", kCutLine)};
     body.append(piece, static_cast<std::size_t>(got));
     if (body.size() > kMostBody)
       return Error{ErrorCode::too_large, fmt::format("standard input is larger than {}", size_text(kMostBody)), false,
@@ -79,15 +81,17 @@ int status_of(const Error& error) {
 int request(Session& session, const RequestOptions& given) {
   Request asked{.subject = given.subject, .headers = {}, .versions = given.versions, .key = given.key};
   for (const std::string& text : given.headers) {
-    auto header = header_of(text);
-    if (!header) return wants_header(session, text);
+    auto header = header_of(session, text);
+    if (!header) return kUsage;
     asked.headers.push_back({std::string(header->key), std::string(*header->value)});
   }
   if (std::ranges::count(asked.headers, kTraceparent, &OwnedHeader::key) == 0)
     for (const Header& header : telemetry::inherited_trace_headers())
       asked.headers.push_back({std::string(header.key), std::string(header.value.value_or(""))});
-  if (given.body && *given.body != "-") {
-    asked.body = *given.body;
+  if (given.file || (given.body && *given.body != "-")) {
+    auto body = given.body;
+    if (const int wrong = read_value(session, given.file, body); wrong != kDone) return wrong;
+    asked.body = std::move(*body);
   } else if (given.body || !session.terminal.in) {
     auto body = read_input(session.timeout());
     if (!body)
@@ -105,7 +109,8 @@ int request(Session& session, const RequestOptions& given) {
     if (reply.error().code == ErrorCode::service_error)
       attempt = fmt::format("'{}' answered with error {}", given.subject, reply.error().service_code);
     if (reply.error().code == ErrorCode::too_large)  // no topic setting raises this limit
-      return session.complain(fmt::format("{}: {}", attempt, reply.error().message), "send less at once");
+      return session.complain(ErrorCode::too_large, fmt::format("{}: {}", attempt, reply.error().message),
+                              "send less at once");
     session.complain(attempt, reply.error());
     return status_of(reply.error());
   }
@@ -129,6 +134,7 @@ Command request_verb(Session& session) {
       {"SUBJECT", "what is asked", &given->subject},
       {"BODY", "the request; - or nothing: standard input to its end, unless that is a terminal", &given->body, false}};
   verb.flags = {
+      {"--file", "PATH", "the body is the bytes of this file; - is standard input", &given->file, {}, Completes::files},
       known_as("-H", {"--header", "NAME=VALUE", "a header, as often as needed", &given->headers}),
       {"--version", "RANGE", "only servers that have registered such a version: 1.4.2, 1.5.*", &given->versions},
       {"--key", "TEXT", "the same key gets the same part of the service's split", &given->key},

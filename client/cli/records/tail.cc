@@ -2,21 +2,23 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <map>
 #include <memory>
 
 #include "client/cli/base/moment.h"
+#include "client/cli/base/ranges.h"
+#include "client/cli/records/read_flags.h"
 #include "client/cli/records/reading.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {
 namespace {
 
-struct TailOptions {
+/// The value of --format while it is not given. No argument can contain this byte.
+constexpr std::string_view kForPeople("\0", 1);
+
+struct TailOptions : ReadFlags {
   std::vector<std::string> patterns;
-  std::string from = "end";
-  std::optional<std::string> since, format;
-  std::optional<std::int64_t> count;
-  bool uncommitted = false;
 };
 
 bool is_pattern(const std::string& text) { return text.find_first_of("*>") != std::string::npos; }
@@ -34,52 +36,113 @@ void write_for_people(const Record& record, const Terminal& terminal, std::strin
   into += '\n';
 }
 
-Result<Position> position_of(const TailOptions& given) {
-  const std::string& text = given.from;
-  auto from = given.since ? parse_since(*given.since, wall_ms()) : parse_from(text, wall_ms());
-  if (!from) return from.error();
-  if (const auto place = place_in_all(*from)) return *place;
-  return Error{ErrorCode::invalid_argument, fmt::format("'{}' is a place in one partition, and tail reads many", text),
-               false, 0};
+/// Ends the reading for --until. When that time has come, each partition is read up to its first later record.
+class TailEnd {
+ public:
+  TailEnd(const Session& session, Admin admin, std::int64_t end_ms, bool uncommitted)
+      : session_(session), admin_(std::move(admin)), end_ms_(end_ms), uncommitted_(uncommitted) {}
+
+  /// Call it after each turn, with its batch or null.
+  bool is_reached(Reading& reading, const Batch* batch) {
+    if (wall_ms() < end_ms_) return false;
+    const bool is_first = !std::exchange(knows_ends_, true);
+    if (is_first)
+      if (const auto found = find_ends(reading); !found) reading.fail(found.error());
+    if (is_first || batch == nullptr) {
+      keep_unread(reading);
+    } else if (const auto extent = batch->extent()) {
+      const Partition partition(extent->topic, extent->partition);
+      if (is_read(partition, extent->to)) {
+        ends_.erase(partition);
+        reading.leave({partition.first, partition.second});  // its later records would hold up the others
+      }
+    }
+    return ends_.empty();
+  }
+
+ private:
+  using Partition = std::pair<std::string, std::int32_t>;
+
+  bool is_read(const Partition& partition, std::int64_t position) const {
+    const auto end = ends_.find(partition);
+    return end == ends_.end() || position >= end->second;
+  }
+  /// This also forgets the partitions of deleted topics.
+  void keep_unread(const Reading& reading) {
+    std::map<Partition, std::int64_t> unread;
+    for (const PartitionPosition& one : reading.positions())
+      if (const Partition partition(one.partition.topic, one.partition.partition); !is_read(partition, one.position))
+        unread.insert(ends_.extract(partition));
+    ends_ = std::move(unread);
+  }
+  Result<void> find_ends(const Reading& reading) {
+    std::map<std::string, std::vector<std::int32_t>> topics;
+    for (const PartitionPosition& one : reading.positions())
+      topics[one.partition.topic].push_back(one.partition.partition);
+    for (const auto& [topic, partitions] : topics) {
+      const auto ranges = ranges_of(admin_, topic, partitions, session_.timeout(), uncommitted_);
+      const auto places =
+          ranges ? places_in(admin_, topic, *ranges, {From::At::time, end_ms_}, session_.timeout(), uncommitted_)
+                 : ranges.error();
+      if (!places) return places.error();
+      for (const auto& [partition, place] : *places) ends_[{topic, partition}] = place;
+    }
+    return {};
+  }
+
+  const Session& session_;
+  const Admin admin_;
+  const std::int64_t end_ms_;
+  const bool uncommitted_;
+  bool knows_ends_ = false;
+  std::map<Partition, std::int64_t> ends_;  ///< of the partitions that have unread records
+};
+
+/// `left` counts down for --count, and is negative without it.
+void write_tail(Reading& reading, const Batch& batch, const Terminal& terminal, const TailOptions& given,
+                const ReadChoice& choice, std::int64_t& left) {
+  for (const Record& record : batch) {
+    if ((choice.end_ms && record.timestamp_ms >= *choice.end_ms) || !given.filter.takes(record)) continue;
+    if (given.format != kForPeople) {
+      reading.write(choice.format, record);
+    } else {
+      write_for_people(record, terminal, reading.output().buffer());
+      reading.output().written();
+      reading.count(record);
+    }
+    if (left > 0 && --left == 0) return;
+  }
 }
 
-int tail(Session& session, const TailOptions& given) {
-  std::optional<RecordFormat> format;
-  if (given.format) {
-    auto parsed = RecordFormat::parse(*given.format);
-    if (!parsed) return session.misused(parsed.error().message, "for example --format '%t %v\\n', or json");
-    format = std::move(*parsed);
-  }
-  if (given.since && given.from != "end") return session.misused("--from and --since exclude each other", "choose one");
-  auto from = position_of(given);
-  if (!from) return session.misused(from.error().message, "--from takes start, end or @TIME, for example @-5m");
-  if (given.count && *given.count <= 0) return session.misused("--count is a number from 1 on", "leave it out for all");
+int tail(Session& session, const TailOptions& given, const ReadChoice& choice) {
+  if (given.times.since && given.from.value_or("end") != "end")
+    return session.misused("--from and --since exclude each other", "choose one");
+  const bool is_over = choice.end_ms && *choice.end_ms - 1 <= wall_ms();
+  const auto from = place_in_all(choice.from.value_or(From{is_over ? From::At::start : From::At::end}));
+  if (!from)
+    return session.misused(
+        fmt::format("'{}' is a place in one partition, and tail reads many", given.from.value_or("")),
+        "--from takes start, end or @TIME, for example @-5m");
   auto client = session.connect();
   if (!client) return kFailed;
   Reading reading(session, "cannot read the topics",
-                  {.by_itself = false,
-                   .counted = given.count.has_value(),
+                  {.by_itself = is_over,
+                   .counted = given.count || choice.end_ms,
                    .with_a_topic = std::ranges::none_of(given.patterns, is_pattern)});
   SubscribeOptions options;
   options.topics = given.patterns;
   options.from = *from;
   options.uncommitted = given.uncommitted;
   if (!reading.start(*client, std::move(options))) return kFailed;
-  if (session.terminal.err && reading.positions().empty()) session.note("no topic is named so yet; waiting for one");
+  if ((is_over || session.terminal.err) && reading.positions().empty())
+    session.note(is_over ? "no topic matches" : "no topic is named so yet; waiting for one");
+  std::optional<TailEnd> end;
+  if (choice.end_ms) end.emplace(session, client->admin(), *choice.end_ms, given.uncommitted);
   std::int64_t left = given.count.value_or(-1);
   while (left != 0 && reading.goes_on()) {
     const Batch* batch = reading.next();
-    if (!batch) continue;
-    for (const Record& record : *batch) {
-      if (format) {
-        reading.write(*format, record);
-      } else {
-        write_for_people(record, session.terminal, reading.output().buffer());
-        reading.output().written();
-        reading.count(record);
-      }
-      if (left > 0 && --left == 0) break;
-    }
+    if (batch) write_tail(reading, *batch, session.terminal, given, choice, left);
+    if (end && end->is_reached(reading, batch)) break;
   }
   return reading.finish();
 }
@@ -88,6 +151,7 @@ int tail(Session& session, const TailOptions& given) {
 
 Command tail_verb(Session& session) {
   auto given = std::make_shared<TailOptions>();
+  given->format = kForPeople;
   Command verb;
   verb.name = "tail";
   verb.also = {"sub", "subscribe"};
@@ -103,18 +167,23 @@ Command tail_verb(Session& session) {
   verb.arguments = {{"PATTERN", "names or patterns of topics", &given->patterns, true, Completes::topics}};
   verb.flags = {
       known_as("--offset,-o", {"--from", "WHERE", "end, start, or @TIME as for `sluice consume` [end]", &given->from}),
-      {"--since", "TIME", "5m, 2h or 1d ago, or a time", &given->since},
+      {"--since", "TIME", "5m, 2h or 1d ago, or a time", &given->times.since},
+      {"--until", "TIME", "end after this time. With now or a past time, --from is start by default",
+       &given->times.until},
       known_as("-n,-c,--num", {"--count", "N", "end after so many records", &given->count}),
       {"--uncommitted", "", "also the records of open and aborted transactions", &given->uncommitted},
       known_as("--output",
                {"--format", "F", "what to write of each record, as for `sluice consume`, or json", &given->format})};
-  verb.aliases = {{"-f", ""}};  // tail always follows
+  given->add_filter_flags(verb);
+  verb.aliases = {{"-f", ""}, {"--follow", ""}};  // tail always follows
   verb.foreign = {{"--last", "`sluice consume TOPIC --from -1 --follow` begins with the last record of each partition"},
                   {"--all", "--from start begins with the oldest record"}};
-  verb.examples = {
-      {"sluice tail 'orders.>'", "everything below orders, also topics that come later"},
-      {"sluice tail orders payments --from @-1m --format json", "two topics as JSON, from a minute ago on"}};
-  verb.run = [given, &session] { return tail(session, *given); };
+  verb.examples = {{"sluice tail 'orders.>'", "everything below orders, also topics that come later"},
+                   {"sluice tail 'shop.>' --until now --grep 4711", "search the stored records of many topics"},
+                   {"sluice tail orders payments --from @-1m --json", "two topics as JSON, from a minute ago on"}};
+  verb.run = [given, &session] {
+    return given->run(session, [&](const ReadChoice& choice) { return tail(session, *given, choice); });
+  };
   return verb;
 }
 

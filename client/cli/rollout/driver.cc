@@ -69,8 +69,7 @@ class Driver {
     if (!found)
       return session_.complain(
           fmt::format("'{}' has no rollout under way", task_.service),
-          fmt::format("`sluice service route {} --split VERSION=100` gives all calls to an earlier version",
-                      task_.service));
+          fmt::format("`sluice service split {} VERSION=100` gives all calls to an earlier version", task_.service));
     if (!task_.version.empty() && task_.version != found->version)
       return session_.complain(fmt::format("the rollout of '{}' has the version {}", task_.service, found->version),
                                abort_advice());
@@ -186,8 +185,13 @@ class Driver {
   int finish(const Ending& ending) {
     using enum Ending::Kind;
     const std::uint32_t percent = row_.rollout()->percent;
-    Event event{
-        "back", percent, "going back", ending.reason, "", "sluice service show " + task_.service, evidence_.findings()};
+    Event event{"back",
+                percent,
+                "going back",
+                ending.reason,
+                "",
+                "sluice service describe " + task_.service,
+                evidence_.findings()};
     is_ending_ = true;
     const bool hurries = ending.kind == interrupted || ending.kind == undecided;
     const auto ended =
@@ -200,7 +204,7 @@ class Driver {
       event.name = "done";
       event.heading = {};
       event.result = result_of_passing(task_.version, percent, row_);
-      event.next = fmt::format("sluice service route {}{}", task_.service, percent == 100 ? " --clear" : "");
+      event.next = fmt::format("sluice service split {}{}", task_.service, percent == 100 ? " --clear" : "");
     } else {
       event.name = ending.kind == back          ? "back"
                    : ending.kind == undecided   ? "undecided"
@@ -226,7 +230,7 @@ class Driver {
     report_.print({"error", told_percent_, "", reason});
     return session_.complain(
         "the rollout ends, because " + reason,
-        fmt::format("`sluice service route {}` shows the split, and `sluice changes` its author", task_.service));
+        fmt::format("`sluice service split {}` shows the split, and `sluice changes` its author", task_.service));
   }
 
   int leave_unfinished(const Error& why) const {

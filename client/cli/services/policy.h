@@ -1,4 +1,4 @@
-// The policy of a service, as `service policy`, `service show`, `mesh status`, apply and restore share it.
+// The policy of a service, as `service policy`, `service describe`, `mesh status`, apply and restore share it.
 // Invariant: each write expects the revision that was read. So a change of one field never undoes that of another.
 #pragma once
 

@@ -68,7 +68,7 @@ Command service_verbs(Session& session) {
   family.examples = {
       {"sluice service run orders --port 8080 -- ./orders", "start a program, configured and registered"},
       {"sluice service list", "all services, and how their instances are"},
-      {"sluice service route orders --split '1.5.*=10'", "send 10 % of the calls to a new version"}};
+      {"sluice service split orders '1.5.*=10'", "send 10 % of the calls to a new version"}};
   family.commands = {service_list_verb(session),    service_show_verb(session),    service_watch_verb(session),
                      service_resolve_verb(session), service_run_verb(session),     service_register_verb(session),
                      service_drain_verb(session),   service_remove_verb(session),  service_route_verb(session),

@@ -1,4 +1,4 @@
-// `sluice service register`, `drain`, `remove` and `route`: the verbs that change the instances of other programs.
+// `sluice service register`, `drain`, `delete` and `split`: the verbs that change the instances of other programs.
 #include <fmt/core.h>
 
 #include <charconv>
@@ -20,7 +20,7 @@ struct ServiceChangeOptions {
   double check_every_s = 5;
   std::optional<std::string> node;
   InstanceFlags instance;
-  std::vector<std::string> split;
+  std::vector<std::string> split, parts;
   bool undo = false, clear = false;
 };
 
@@ -71,14 +71,15 @@ int with_instance(Session& session, const ServiceChangeOptions& given, Change ch
   std::erase_if(found, [&](const Instance& one) {
     return one.id != given.id || (given.node && !same_word(one.node, *given.node));
   });
+  if (found.empty() && session.options.if_exists) return session.skipped(given.id);
   if (found.size() == 1) return change(client->admin(), found.front());
   const std::string problem =
       fmt::format("'{}' has {} with the id '{}'", visible(given.name),
                   found.empty() ? "no instance" : count_of(found.size(), "instance"), visible(given.id));
   if (!found.empty())
     return session.complain(problem, fmt::format("name the node, as in --node {}", visible(found.front().node)));
-  return session.complain(problem,
-                          fmt::format("`sluice service show {}` lists the ids and nodes", visible(given.name)));
+  return session.complain(ErrorCode::not_found, problem,
+                          fmt::format("`sluice service describe {}` lists the ids and nodes", visible(given.name)));
 }
 
 std::optional<std::vector<RoutePart>> split_in(const Session& session, const std::vector<std::string>& words) {
@@ -90,9 +91,9 @@ std::optional<std::vector<RoutePart>> split_in(const Session& session, const std
     const auto read = std::from_chars(word.data() + equals + 1, word.data() + word.size(), part.weight);
     if (equals == 0 || equals == std::string_view::npos || read.ec != std::errc() ||
         read.ptr != word.data() + word.size()) {
-      session.misused(fmt::format("--split is VERSIONS=WEIGHT, not '{}'", visible(word)),
-                      "a weight is a whole number, as in --split '1.5.*=10'; for finer shares add a part for *, as in "
-                      "--split '1.5.*=5' --split '*=995'");
+      session.misused(fmt::format("a part of a split is VERSIONS=WEIGHT, not '{}'", visible(word)),
+                      "a weight is a whole number, as in '1.5.*=10'; for finer shares add a part for *, as in "
+                      "'1.5.*=5' '*=995'");
       return std::nullopt;
     }
   }
@@ -102,7 +103,7 @@ std::optional<std::vector<RoutePart>> split_in(const Session& session, const std
 int route_service(Session& session, const ServiceChangeOptions& given) {
   if (given.name.empty()) return session.misused("the name is empty", "`sluice service list` shows the names");
   if (given.clear && !given.split.empty())
-    return session.misused("--clear does not go with --split", "leave one of them out");
+    return session.misused("--clear does not go with parts or --split", "leave one of them out");
   const auto wanted = split_in(session, given.split);
   if (!wanted) return kUsage;
   auto client = session.connect();
@@ -155,7 +156,7 @@ Command service_register_verb(Session& session) {
   Command verb;
   verb.name = "register";
   verb.summary = "register a program that runs elsewhere, such as a database";
-  verb.details = {"Without --check, the instance is up until `sluice service drain` or `sluice service remove`.",
+  verb.details = {"Without --check, the instance is up until `sluice service drain` or `sluice service delete`.",
                   "A check is tcp[:PORT] for a connection, [:PORT]/PATH for a status 2xx of HTTP, or "
                   "grpc[:PORT][/SERVICE] for gRPC's health call. The broker checks another host than yours only if its "
                   "setting discovery.check_networks allows that."};
@@ -194,10 +195,10 @@ Command service_drain_verb(Session& session) {
 
 Command service_remove_verb(Session& session) {
   auto given = std::make_shared<ServiceChangeOptions>();
-  Command verb = instance_verb("remove", "remove an instance", *given);
-  verb.also = {"deregister", "delete", "rm"};
+  Command verb = instance_verb("delete", "remove an instance", *given);
+  verb.also = {"deregister"};
   verb.details = {"Most programs register only when they start. Use `drain` for one that is to come back."};
-  verb.examples = {{"sluice service remove orders orders-8080", "its machine is gone for good"}};
+  verb.examples = {{"sluice service delete orders orders-8080", "its machine is gone for good"}};
   verb.run = [given, &session] {
     return with_instance(session, *given, [&](const Admin& admin, const Instance& instance) {
       const auto done = admin.remove_instance(instance.key, session.timeout()).get();
@@ -211,7 +212,8 @@ Command service_remove_verb(Session& session) {
 Command service_route_verb(Session& session) {
   auto given = std::make_shared<ServiceChangeOptions>();
   Command verb;
-  verb.name = "route";
+  verb.name = "split";
+  verb.also = {"route"};
   verb.summary = "divide the calls of a service among its versions, or show how they are divided";
   verb.details = {
       "An instance belongs to the first part that has its version. Without a part for *, the weights are percentages, "
@@ -220,14 +222,19 @@ Command service_route_verb(Session& session) {
       "The split applies to requests, to the mesh, to pick() of the C++ library, and to `sluice service resolve`. "
       "Clients of Consul "
       "and DNS get all instances, and choose by themselves."};
-  verb.arguments = {service_argument(&given->name)};
-  verb.flags = {{"--split", "VERSIONS=WEIGHT", "a part; the flag may be repeated", &given->split},
+  verb.arguments = {
+      service_argument(&given->name),
+      {.name = "VERSIONS=WEIGHT", .help = "the parts [show the split]", .into = &given->parts, .required = false}};
+  verb.flags = {{"--split", "VERSIONS=WEIGHT", "a part, as a flag", &given->split},
                 {"--clear", "", "remove the split", &given->clear},
                 comment_flag(given->comment),
                 cli::output_flag(given->output)};
-  verb.examples = {{"sluice service route orders --split '1.5.*=10'", "a tenth of the calls for the new version"},
-                   {"sluice service route orders --clear", "all versions get calls again"}};
-  verb.run = [given, &session] { return route_service(session, *given); };
+  verb.examples = {{"sluice service split orders '1.5.*=10'", "a tenth of the calls for the new version"},
+                   {"sluice service split orders --clear", "all versions get calls again"}};
+  verb.run = [given, &session] {
+    given->split.insert(given->split.end(), given->parts.begin(), given->parts.end());
+    return route_service(session, *given);
+  };
   return verb;
 }
 

@@ -1,4 +1,4 @@
-// `sluice service list`, `show`, `watch` and `resolve`: the verbs that read instances.
+// `sluice service list`, `describe`, `watch` and `resolve`: the verbs that read instances.
 #include <fmt/core.h>
 
 #include <array>
@@ -34,10 +34,12 @@ struct ServiceReadOptions {
 ordered_json instance_json(const Instance& instance) {
   ordered_json json = {{"service", instance.service},
                        {"id", instance.id},
+                       {"name", instance.id},
                        {"node", instance.node},
                        {"version", instance.version},
                        {"state", state_name(instance.state)},
                        {"changed", moment_text(instance.changed_ms)},
+                       {"time_ms", instance.changed_ms},
                        {"weight", instance.weight},
                        {"tags", instance.tags},
                        {"meta", instance.meta},
@@ -164,7 +166,7 @@ int show_service(Session& session, const ServiceReadOptions& given) {
   if (!subjects) return complain_of_service(session, "cannot list the subjects", subjects.error());
   const std::vector<RoutePart> split = split_of(*catalog, given.name);
   if (catalog->instances.empty() && servers->empty() && subjects->empty() && split.empty() && catalog->policies.empty())
-    return session.complain(fmt::format("the service '{}' has no instances", visible(given.name)),
+    return session.complain(ErrorCode::not_found, fmt::format("the service '{}' has no instances", visible(given.name)),
                             "`sluice service list` shows the services");
   ordered_json json = {{"name", given.name},
                        {"instances", ordered_json::array()},
@@ -285,7 +287,6 @@ std::string add_rollout(const Catalog& catalog, const std::string& service, orde
 Command service_list_verb(Session& session) {
   Command verb = service_read_verb(session, std::make_shared<ServiceReadOptions>(), "list",
                                    "list the services, and the states of their instances", list_services);
-  verb.also = {"ls"};
   verb.details = {
       R"(json is [{"name", "up", "starting", "draining", "suspect", "down", "versions", "split"}].)",
       R"(A service that answers requests also has "subjects". It is listed even if no server has registered.)"};
@@ -296,12 +297,11 @@ Command service_list_verb(Session& session) {
 Command service_show_verb(Session& session) {
   auto given = std::make_shared<ServiceReadOptions>();
   Command verb =
-      service_read_verb(session, given, "show", "show the instances of a service, and their checks", show_service);
-  verb.also = {"describe"};
+      service_read_verb(session, given, "describe", "show the instances of a service, and their checks", show_service);
   verb.arguments = {service_argument(&given->name)};
   verb.details = {
       R"(It also lists the connections that answer the service's requests. json is {"name", "instances", "split", "servers", "subjects"}.)"};
-  verb.examples = {{"sluice service show orders", "where it runs, and why an instance is not up"}};
+  verb.examples = {{"sluice service describe orders", "where it runs, and why an instance is not up"}};
   return verb;
 }
 
@@ -313,7 +313,7 @@ Command service_watch_verb(Session& session) {
   verb.details = {
       "It goes on over restarts of the broker, until Ctrl-C. A line has the service, the id, the state and the "
       "address. "
-      "A removed instance has the state gone. json is one instance a line, as in `show`."};
+      "A removed instance has the state gone. json is one instance a line, as in `describe`."};
   verb.examples = {{"sluice service watch orders", "follow a deployment"}};
   return verb;
 }

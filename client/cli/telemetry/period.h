@@ -6,23 +6,13 @@
 #include <string>
 #include <vector>
 
+#include "client/cli/base/period_flags.h"
 #include "client/cli/base/session.h"
 #include "client/cli/telemetry/range_reader.h"
 
 namespace sluice::cli {
 
 inline constexpr std::int64_t kNanosAMilli = 1'000'000, kMinuteMs = 60'000, kHourMs = 60 * kMinuteMs;
-
-/// Times of arrival, in ms since 1970.
-struct Period {
-  std::optional<std::int64_t> since_ms = {}, until_ms = {};
-};
-
-struct PeriodFlags {
-  std::optional<std::string> since, until;
-  /// If the flags are wrong, it reports the reason and returns nothing.
-  std::optional<Period> period(const Session& session) const;
-};
 
 /// Errors: unknown_topic, unauthorized.
 Result<std::vector<TopicPartition>> partitions_of_topic(const Lookup& lookup, const std::string& topic);

@@ -20,9 +20,9 @@ namespace {
 
 struct TopicOptions {
   std::string name;
-  std::vector<std::string> names, set, unset;
+  std::vector<std::string> names, set, settings, unset;
   std::optional<std::int64_t> partitions, replication;
-  bool yes = false, if_missing = false, dry_run = false, compact = false;
+  bool yes = false, dry_run = false, compact = false;
 };
 using Shared = std::shared_ptr<TopicOptions>;
 
@@ -32,12 +32,12 @@ bool is_no_count(const std::optional<std::int64_t>& given) { return given && (*g
 
 int create_topic(const Session& session, Client& client, const TopicSpec& spec, const TopicOptions& given) {
   auto made = client.admin().create_topic(spec, session.timeout()).get();
-  const bool was_there = !made && made.error().code == ErrorCode::topic_exists;
-  if (!made && !(was_there && given.if_missing))
-    return session.complain(fmt::format("cannot create the topic '{}'", visible(spec.name)), made.error());
-  if (session.terminal.err && spec.validate_only == given.dry_run)
-    session.note(was_there ? fmt::format("'{}' was there already", spec.name)
-                 : given.dry_run
+  const bool is_last_pass = spec.validate_only == given.dry_run;
+  if (!made && made.error().code == ErrorCode::topic_exists && session.options.if_missing)
+    return is_last_pass ? session.skipped(spec.name) : kDone;
+  if (!made) return session.complain(fmt::format("cannot create the topic '{}'", visible(spec.name)), made.error());
+  if (session.terminal.err && is_last_pass)
+    session.note(given.dry_run
                      ? fmt::format("'{}' could be made", spec.name)
                      : fmt::format("'{}' is made, with {}{}", spec.name, count_of(made->partitions.size(), "partition"),
                                    made->memory ? " in memory" : ""));
@@ -79,26 +79,28 @@ Command create_verb(Session& session) {
   auto given = std::make_shared<TopicOptions>();
   Command verb;
   verb.name = "create";
-  verb.also = {"add", "new"};
   verb.summary = "make topics";
-  verb.arguments = {topic_argument("their names: letters, digits, '.', '_', '-'", &given->names, Completes::nothing)};
-  verb.flags = {
-      known_as("-p", {"--partitions", "N", "how many [the broker's default]", &given->partitions}),
-      known_as("-r,--replicas,--replication-factor",
-               {"--replication", "N", "on how many nodes [the broker's default]", &given->replication}),
-      known_as(
-          "-c,--config,--topic-config",
-          {"--set", "NAME=VALUE", "a setting, as often as needed; storage=memory makes a memory topic", &given->set}),
-      {"--compact", "", "keep the last record of each key for ever: cleanup.policy=compact", &given->compact},
-      known_as("--if-not-exists",
-               {"--if-missing", "", "a topic of this name that is there already is no error", &given->if_missing}),
-      {"--dry-run", "", "only say whether it could be made", &given->dry_run}};
+  verb.arguments = {topic_argument("their names: letters, digits, '.', '_', '-'; then settings as NAME=VALUE",
+                                   &given->names, Completes::nothing)};
+  verb.flags = {known_as("-p", {"--partitions", "N", "how many [the broker's default]", &given->partitions}),
+                known_as("-r,--replicas,--replication-factor",
+                         {"--replication", "N", "on how many nodes [the broker's default]", &given->replication}),
+                known_as("-c,--config,--topic-config",
+                         {"--set", "NAME=VALUE", "a setting, as often as needed; storage=memory makes a memory topic",
+                          &given->set}),
+                {"--compact", "", "keep the last record of each key for ever: cleanup.policy=compact", &given->compact},
+                {"--dry-run", "", "only say whether it could be made", &given->dry_run}};
   verb.examples = {
-      {"sluice topic create orders --partitions 3 --set retention.ms=1d", "three partitions, kept for a day"},
-      {"sluice topic create placed paid shipped --set retention.bytes=1GiB", "three topics with the same settings"},
+      {"sluice topic create orders --partitions 3 retention.ms=1d", "three partitions, kept for a day"},
+      {"sluice topic create placed paid shipped retention.bytes=1GiB", "three topics with the same settings"},
       {"sluice topic create customers --compact", "a table: a later record replaces the one with the same key"},
-      {"sluice topic create prices --set storage=memory", "records that live in the broker's memory only"}};
-  verb.run = [given, &session] { return create(session, *given); };
+      {"sluice topic create prices storage=memory", "records that live in the broker's memory only"}};
+  verb.run = [given, &session] {
+    // No topic's name has an equals sign.
+    for (const std::string& word : std::exchange(given->names, {}))
+      (given->names.empty() || word.find('=') == std::string::npos ? given->names : given->set).push_back(word);
+    return create(session, *given);
+  };
   return verb;
 }
 
@@ -168,7 +170,7 @@ int alter(Session& session, const TopicOptions& given) {
   }
   for (const std::string& name : given.unset) changes.push_back({name, std::nullopt});
   if (changes.empty() && !given.partitions)
-    return session.misused("there is nothing to change", "give --set, --unset or --partitions");
+    return session.misused("there is nothing to change", "give NAME=VALUE, --set, --unset or --partitions");
   if (is_no_count(given.partitions))
     return session.misused("--partitions is a positive number", "partitions can be added, not taken away");
   auto client = session.connect();
@@ -207,10 +209,10 @@ int alter(Session& session, const TopicOptions& given) {
 Command alter_verb(Session& session) {
   auto given = std::make_shared<TopicOptions>();
   Command verb;
-  verb.name = "alter";
-  verb.also = {"edit", "update", "alter-config"};
+  verb.name = "set";
+  verb.also = {"alter-config"};
   verb.summary = "change a topic's settings, or give it more partitions";
-  verb.arguments = {topic_argument("its name", &given->name)};
+  verb.arguments = {topic_argument("its name", &given->name), {"NAME=VALUE", "settings", &given->settings, false}};
   verb.flags = {
       known_as("-c,--config,--add-config", {"--set", "NAME=VALUE", "a setting, as often as needed", &given->set}),
       known_as("--delete-config", {"--unset", "NAME", "back to the default", &given->unset}),
@@ -218,9 +220,12 @@ Command alter_verb(Session& session) {
       {"--dry-run", "", "only say whether it could be changed", &given->dry_run},
       known_as("-y", {"--yes", "", "do not ask before a change that harms a compacted topic", &given->yes})};
   verb.examples = {
-      {"sluice topic alter orders --set max.message.bytes=8MiB", "take messages of up to 8 MiB"},
-      {"sluice topic alter orders --unset retention.ms --partitions 6", "the default retention, and six partitions"}};
-  verb.run = [given, &session] { return alter(session, *given); };
+      {"sluice topic set orders max.message.bytes=8MiB", "take messages of up to 8 MiB"},
+      {"sluice topic set orders --unset retention.ms --partitions 6", "the default retention, and six partitions"}};
+  verb.run = [given, &session] {
+    given->set.insert(given->set.end(), given->settings.begin(), given->settings.end());
+    return alter(session, *given);
+  };
   return verb;
 }
 
@@ -232,9 +237,18 @@ int remove(Session& session, const TopicOptions& given) {
   Admin admin = client->admin();
   // Check all topics first, so that a wrong name among them deletes none.
   std::string question;
+  std::vector<std::string> found;
+  const auto may_skip = [&](const Error& error) {
+    return session.options.if_exists && error.code == ErrorCode::unknown_topic;
+  };
   for (const std::string& name : given.names) {
     auto told = admin.describe_topic(name, session.timeout()).get();
+    if (!told && may_skip(told.error())) {
+      session.skipped(name);
+      continue;
+    }
     if (!told) return session.complain(fmt::format("cannot delete the topic '{}'", name), told.error());
+    found.push_back(name);
     warn_of_bucket(session, told->topic);
     DeletedBelow deleted;
     for (std::int32_t partition = 0; const PartitionDescription& one : told->partitions) {
@@ -245,9 +259,9 @@ int remove(Session& session, const TopicOptions& given) {
     warn_of_unfinished_jobs(session, admin, name, "they are deleted with the topic", has_transaction);
     question += fmt::format("{}'{}' with {}", question.empty() ? "Delete " : ", ", name, records_phrase(*told));
   }
-  if (!session.may_destroy(given.yes, question + "?")) return kFailed;
-  for (const std::string& name : given.names) {
-    if (auto gone = admin.delete_topic(name, session.timeout()).get(); !gone)
+  if (!found.empty() && !session.may_destroy(given.yes, question + "?")) return kFailed;
+  for (const std::string& name : found) {
+    if (auto gone = admin.delete_topic(name, session.timeout()).get(); !gone && !may_skip(gone.error()))
       return session.complain(fmt::format("cannot delete the topic '{}'", name), gone.error());
     if (session.terminal.err) session.note(fmt::format("'{}' is deleted", name));
   }
@@ -258,7 +272,6 @@ Command delete_verb(Session& session) {
   auto given = std::make_shared<TopicOptions>();
   Command verb;
   verb.name = "delete";
-  verb.also = {"rm", "remove", "del"};
   verb.summary = "delete topics with all their records";
   verb.arguments = {topic_argument("their names", &given->names)};
   verb.flags = {known_as("-y", {"--yes", "", "do not ask", &given->yes})};
@@ -274,12 +287,12 @@ Command topic_verbs(Session& session) {
   Command family;
   family.name = "topic";
   family.also = {"topics"};
-  family.summary = "create, list, describe, alter, trim and delete topics";
+  family.summary = "create, list, describe, change, trim and delete topics";
   family.aliases = {{"produce", "produce"},       {"consume", "consume"},           {"--list", "topic list"},
-                    {"--create", "topic create"}, {"--describe", "topic describe"}, {"--alter", "topic alter"},
+                    {"--create", "topic create"}, {"--describe", "topic describe"}, {"--alter", "topic set"},
                     {"--delete", "topic delete"}};
   family.foreign = {
-      {"add-partitions", "`sluice topic alter TOPIC --partitions N`, where N is how many the topic is to have in all"},
+      {"add-partitions", "`sluice topic set TOPIC --partitions N`, where N is how many the topic is to have in all"},
       {"describe-storage", "`sluice topic describe TOPIC` shows its size"}};
   family.commands = {create_verb(session), topic_list_verb(session),   topic_describe_verb(session),
                      alter_verb(session),  topic_schema_verb(session), topic_trim_verb(session),

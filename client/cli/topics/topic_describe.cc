@@ -140,7 +140,6 @@ Command topic_describe_verb(Session& session) {
   auto given = std::make_shared<DescribeOptions>();
   Command verb;
   verb.name = "describe";
-  verb.also = {"info", "show"};
   verb.summary = "show a topic's partitions, offsets, sizes and settings";
   verb.arguments = {topic_argument("its name", &given->name)};
   verb.flags = {output_flag(given->output),

@@ -176,7 +176,6 @@ Command topic_list_verb(Session& session) {
   auto given = std::make_shared<ListOptions>();
   Command verb;
   verb.name = "list";
-  verb.also = {"ls"};
   verb.summary = "list topics with their records, sizes and ages";
   verb.details = {
       "RECORDS counts offsets. It says `at most` if transactions or compaction may have left offsets without a "
@@ -204,7 +203,7 @@ Command topic_list_verb(Session& session) {
                 output_flag(given->output)};
   verb.examples = {{"sluice topic list", "all topics"},
                    {"sluice topic list --sort size", "what fills the disk"},
-                   {"sluice topic list 'orders.>' --output json", "those below orders, for a program"}};
+                   {"sluice topic list 'orders.>' --json", "those below orders, for a program"}};
   verb.run = [given, &session] { return list(session, *given); };
   return verb;
 }

@@ -77,7 +77,7 @@ int run_topic_schema(Session& session, const SchemaOptions& given) {
   if (const auto set = client->admin().set_schema(schema, session.timeout()).get(); !set)
     return session.complain(fmt::format("cannot change the schema of '{}'", visible(given.topic)), set.error());
   if (session.terminal.err) session.note(given.remove ? "the schema is removed" : "the schema is stored");
-  return kDone;
+  return session.done();
 }
 
 }  // namespace

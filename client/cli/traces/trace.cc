@@ -50,7 +50,7 @@ int show_trace(const Session& session, const Lookup& lookup, const TraceOptions&
   } else if (!has_failed) {
     for (const std::string& gap : story.gaps) session.note(gap);
     return session.complain(
-        fmt::format("the trace {} has no spans; {}", trace, reach),
+        ErrorCode::not_found, fmt::format("the trace {} has no spans; {}", trace, reach),
         fmt::format("SDKs send spans up to 5 seconds after their end, and only sampled ones; `sluice logs "
                     "--trace {}` needs no spans",
                     trace));
@@ -67,7 +67,8 @@ int show_record(const Session& session, const Lookup& lookup, const TraceOptions
   const StoredRecord& stored = *looked;
   if (stored.refusal) return session.complain("cannot read the record " + record, *stored.refusal);
   if (stored.state == StoredRecord::State::missing)
-    return session.complain("there is no record " + record, "`sluice topic describe TOPIC` shows the offsets");
+    return session.complain(ErrorCode::not_found, "there is no record " + record,
+                            "`sluice topic describe TOPIC` shows the offsets");
   if (stored.context) return show_trace(session, lookup, given, stored.context->trace, record);
   TraceStory story;
   add_records(lookup, story, record);

@@ -66,12 +66,14 @@ constexpr Typed kWorks[] = {
      "topic create orders --partitions 3 --replication-factor 1 --if-not-exists"},
     {"topics --topic orders --describe", "topic describe orders"},
     {"topics --delete --topic orders", "topic delete orders"},
-    {"topics --alter --topic orders --partitions 6", "topic alter orders --partitions 6"},
+    {"topics --alter --topic orders --partitions 6", "topic set orders --partitions 6"},
     {"groups --bootstrap-server localhost --describe --group workers",
      "group describe --bootstrap-server localhost workers"},
     {"groups --group workers --reset-offsets --topic orders:0 --to-earliest --execute",
      "group reset workers --dry-run --topic orders:0 --to start --execute"},
     // Values and arguments that look like other tools' words are not changed.
+    {"consume orders --grep -o json", "consume orders --grep -o json"},
+    {"lock x -- kubectl -o json", "lock x -- kubectl -o json"},
     {"consume orders --grep -e", "consume orders --grep -e"},
     {"consume orders --key=-e --format -q", "consume orders --key=-e --format -q"},
     {"topic delete produce -- -t", "topic delete produce -- -t"},
@@ -101,7 +103,7 @@ struct Refused {
   const char* advice;  ///< a part of the error message
 };
 constexpr Refused kRefused[] = {
-    {"topic add-partitions orders -n 3", "`sluice topic alter TOPIC --partitions N`"},
+    {"topic add-partitions orders -n 3", "`sluice topic set TOPIC --partitions N`"},
     {"topic list -X brokers=localhost:9092", "--broker HOST:PORT"},
     {"-X brokers=localhost:9092 topic list", "--broker HOST:PORT"},
     {"pub orders hello world", "echo hello | sluice produce TOPIC"},
@@ -114,7 +116,6 @@ constexpr Refused kRefused[] = {
     {"consume --regex orders.*", "sluice tail"},
     {"consume orders --last 5", "--from -1"},
     {"sub orders --last", "--from -1 --follow"},
-    {"topic list --json", "--output json"},
     {"-C -t orders -Z", "null"},
     {"-C -t orders -s avro", "base64"},
     {"-b localhost -C -t orders -s key=i", "base64"},

@@ -135,9 +135,12 @@ TEST(RecordJson, UnknownFieldsAreNamed) {
       {"timestamp", "timestamp_ms"}, {"Key", "key"}, {"vlaue", "value"}, {"header", "headers"}};
   for (const auto& [given, meant] : pairs) {
     const std::string line = std::string(R"({"value":"a",")") + given + R"(":1})";
-    EXPECT_EQ(read_json(line)->unknown, std::string("\"") + given + "\" is no field of a record; \"" + meant + "\" is");
+    EXPECT_NE(dropped_fields_text(read_json(line)->unknown)
+                  .find(std::string("\"") + given + "\" is no field of a record; \"" + meant + "\" is"),
+              std::string::npos)
+        << line;
   }
-  EXPECT_EQ(read_json(R"({"value":"a","note":1,"topic":"t"})")->unknown, "");
+  EXPECT_EQ(read_json(R"({"value":"a","note":1,"topic":"t"})")->unknown, std::vector<std::string>{"note"});
   const auto why = [](std::string_view line) { return read_json(line).error().message; };
   EXPECT_NE(why(R"({"key":"a","payload":"b"})").find("\"value\" is"), std::string::npos);
   EXPECT_NE(why(R"({"order":1})").find("--format lines"), std::string::npos);

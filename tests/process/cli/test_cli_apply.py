@@ -167,7 +167,7 @@ class Rights(ApplyTest):
 
     def test_the_rights_of_the_manual_suffice(self):
         page = (pathlib.Path(__file__).parents[3] / "docs/develop/apply.md").read_text().replace("\\\n", "")
-        review, deploy = map(self.user, re.findall("(?m)^sluice auth user add (.*)", page))
+        review, deploy = map(self.user, re.findall("(?m)^sluice auth user create (.*)", page))
         team = re.sub("(?s)roles:.*settings:", "settings:", SHOP)
         self.diff(SHOP, **review)
         self.is_refused(team, status=78, **review)

@@ -55,7 +55,7 @@ class Images(ImageVerbs, RegistryTest):
 
     def test_the_commands_of_the_manual(self):
         self.push("1.4.0", "1.5.0")
-        additions = {"remove": " --yes", "collect": " --watch 0"}
+        additions = {"delete": " --yes", "collect": " --watch 0"}
         for words in re.findall(r"(?m)^sluice ([^#\n]*)", (pathlib.Path(__file__).parents[3] / "docs/develop/images.md").read_text()):
             self.local(words + additions.get(words.split()[1], ""))
         self.assertEqual((self.tags(), self.local("bucket describe oci -o json").json()["objects"]), (["1.5.0"], 4))

@@ -17,7 +17,7 @@ BRIEF = "--steps 50,100 --each 200ms --min-calls 5"
 class RolloutInCi(RolloutSetUp, GuardedGatewayTest):
     def test_the_commands_of_the_manual_take_a_bad_version_back_and_pass_its_repair(self):
         self.serve_calls()
-        self.user(re.search(r"^sluice auth user add (.*)", PAGE, re.MULTILINE)[1])
+        self.user(re.search(r"^sluice auth user create (.*)", PAGE, re.MULTILINE)[1])
         job = {"SLUICE_BROKER": self.lines["ci"], "PATH": f"{self.scratch}:{os.environ['PATH']}"}
         (self.scratch / "kubectl").write_text(f'#!/bin/sh\necho "$* at $({binary()} service route orders)"\n')
         (self.scratch / "kubectl").chmod(0o755)

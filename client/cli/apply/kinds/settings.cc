@@ -3,6 +3,7 @@
 
 #include "broker/core/tables/tables.h"
 #include "client/cli/apply/kinds.h"
+#include "client/cli/config/yaml_scalar.h"
 #include "protocol/base/utf8.h"
 #include "protocol/platform/setting_name.h"
 
@@ -116,6 +117,11 @@ class SettingSection final : public Section {
       return entry.wrong("a value may have 512 KiB; keep large files elsewhere");
     if (entry.node->kind == ConfigNode::Kind::other_scalar && entry.node->text.empty())
       entry.warn("the value is empty; write '' if that is meant. Between braces, a value with a comma needs quotes");
+    else if (entry.node->kind == ConfigNode::Kind::other_scalar && yaml_typed(entry.node->text) == "")
+      entry.warn(
+          fmt::format("the value is the text '{0}'; write '{0}' in quotes if that is meant, '' for an empty value, or "
+                      "remove the key",
+                      entry.node->text));
     if (entry.defines(kSetting, whole)) wanted_[whole] = entry.node->text;
   }
 

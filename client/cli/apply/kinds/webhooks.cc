@@ -27,7 +27,7 @@ void plan_webhook_queue(Plan& plan, Change& change, const std::string& topic, co
   if (told != nullptr && change.action == Change::Action::add && plan.claims.contains(change.id()))
     return plan.refuse(
         change.id(),
-        fmt::format("an earlier webhook has left its queue; `sluice gateway webhook remove {}{}` deletes that",
+        fmt::format("an earlier webhook has left its queue; `sluice gateway webhook delete {}{}` deletes that",
                     item.item, item.names.flag()));
   const bool has_topic = told != nullptr && std::ranges::count(told->queue.topics, topic) != 0;
   if (!has_topic || plan.topics.contains(topic)) plan.need_topic(change, topic, true);
