@@ -14,6 +14,7 @@
 #include "broker/app/settings/manual_page.h"
 #include "broker/app/settings/settings.h"
 #include "broker/app/settings/settings_check.h"
+#include "broker/raft/library_check.h"
 #include "protocol/base/last_words.h"
 #include "protocol/base/version.h"
 #include "protocol/transport/process/log_writer.h"
@@ -166,6 +167,7 @@ int sluice::broker::run_program(int argc, char** argv, std::uint32_t level) {
   }
   if (only_check) return report_check(settings, places, std::move(problems));
   if (!problems.empty()) return complain({Errc::config, problems.front().message});
+  if (auto fits = sluice::broker::check_raft_library(); !fits) return complain(fits.error());
   if (recover.parsed()) return run_recover(settings, recovery);
   sluice::broker::ProcessSignals signals;
   if (auto started = sluice::broker::start_log(settings.log_level); !started) return complain(started.error());

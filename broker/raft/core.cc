@@ -9,7 +9,6 @@
 namespace sluice::broker {
 namespace {
 
-constexpr unsigned short kCapacity = 65535;  // disables the core's own check of disk space
 constexpr Millis kNever = std::chrono::hours(1);
 constexpr std::uint32_t kBeatsOfPause = 6;
 constexpr std::uint32_t kMostBackOff = 8;  // of the election timeout
@@ -31,25 +30,15 @@ RaftGroup::Core::Core(RaftGroupId group, NodeId self, std::string address, RaftO
       self_(self),
       options_(options),
       output_(output),
+      raft_(self, address.c_str()),
       tail_(options.max_uncommitted_entries, options.max_uncommitted_bytes) {
-  const auto abi = sluice_raft_abi();
-  CHECK(abi.header_version == RAFT_VERSION_NUMBER && abi.raft_size == sizeof(raft) &&
-            abi.event_size == sizeof(raft_event) && abi.update_size == sizeof(raft_update) &&
-            abi.message_size == sizeof(raft_message) && abi.trail_offset == offsetof(raft, trail),
-        "C and C++ see the same structs");
-  CHECK(self.value > 0);
-  const int rv = raft_init(&raft_, nullptr, nullptr, static_cast<raft_id>(self.value), address.c_str());
-  CHECK(rv == 0, "raft_init() fails for want of memory alone");
-  raft_.tracer = nullptr;  // the default one formats every message into one static buffer for all threads
-  raft_seed(&raft_, static_cast<unsigned>(random.next()));
-  raft_set_election_timeout(&raft_, options.election_timeout_ms);
-  raft_set_heartbeat_timeout(&raft_, options.heartbeat_ms);
-  raft_set_install_snapshot_timeout(&raft_, options.install_snapshot_timeout_ms);
-  raft_set_max_inflight_entries(&raft_, std::max(options.max_uncommitted_entries, 32U));
-  raft_set_pre_vote(&raft_, true);
+  raft_seed(raft_.get(), static_cast<unsigned>(random.next()));
+  raft_set_election_timeout(raft_.get(), options.election_timeout_ms);
+  raft_set_heartbeat_timeout(raft_.get(), options.heartbeat_ms);
+  raft_set_install_snapshot_timeout(raft_.get(), options.install_snapshot_timeout_ms);
+  raft_set_max_inflight_entries(raft_.get(), std::max(options.max_uncommitted_entries, 32U));
+  raft_set_pre_vote(raft_.get(), true);
 }
-
-RaftGroup::Core::~Core() { raft_close(&raft_, nullptr); }
 
 raft_event RaftGroup::Core::event(raft_event_type type, Millis now) {
   CHECK(!stepping_, "RaftOutput must not call back");
@@ -57,13 +46,13 @@ raft_event RaftGroup::Core::event(raft_event_type type, Millis now) {
   raft_event event{};
   event.time = static_cast<raft_time>(now_.count());
   event.type = type;
-  event.capacity = kCapacity;
+  event.capacity = kRaftCapacity;
   return event;
 }
 
 int RaftGroup::Core::step(raft_event& event, const Event& brought) {
   raft_update update{};
-  const int code = raft_step(&raft_, &event, &update);
+  const int code = raft_step(raft_.get(), &event, &update);
   if (code != 0) return code;
   stepping_ = true;
   publish(update, brought);
@@ -172,7 +161,7 @@ bool RaftGroup::Core::can_submit(std::size_t bytes) const { return may_submit().
 
 Result<LogIndex> RaftGroup::Core::submit_configuration(const RaftConfiguration& configuration, Millis now) {
   if (auto may = may_submit(); !may) return fail(may.error());
-  if (raft_.configuration_uncommitted_index != 0) return fail(Errc::busy, "another configuration change is under way");
+  if (raft_.uncommitted_change().value != 0) return fail(Errc::busy, "another configuration change is under way");
   if (!tail_.fits(1, 0)) return fail(Errc::busy, "too much is submitted and not committed yet");
   const ConfigurationLog::Item* current = configurations_.latest();
   CHECK(current != nullptr, "a leader has a configuration");
@@ -187,7 +176,7 @@ Result<LogIndex> RaftGroup::Core::submit_configuration(const RaftConfiguration& 
     if (std::ranges::find(current->configuration, server) != current->configuration.end()) continue;
     // A voter that is far behind could cost the group its majority.
     raft_index match = 0;
-    if (raft_match_index(&raft_, static_cast<raft_id>(server.id.value), &match) != 0 ||
+    if (raft_match_index(raft_.get(), static_cast<raft_id>(server.id.value), &match) != 0 ||
         match + options_.max_uncommitted_entries < last_index().value)
       return fail(Errc::busy, "server " + std::to_string(server.id.value) + " has not caught up yet");
   }
@@ -200,7 +189,7 @@ void RaftGroup::Core::hard_state_persisted(const HardState& state, Millis now) {
   now_ = std::max(now_, now);
   gate_.written(state);
   if (failed_) return;
-  if (role() == RaftRole::candidate) raft_.election_timer_start = static_cast<raft_time>(now_.count());
+  if (role() == RaftRole::candidate) raft_.start_election_timer(now_);
   stepping_ = true;
   while (auto message = gate_.release()) output_.send(std::move(*message));
   write_hard_state();
@@ -209,7 +198,7 @@ void RaftGroup::Core::hard_state_persisted(const HardState& state, Millis now) {
 
 void RaftGroup::Core::entries_persisted(LogIndex last, Term last_term, Millis now) {
   if (!running()) return;
-  if (last.value <= raft_.last_stored) return;                    // reported before
+  if (last <= raft_.last_stored()) return;                        // reported before
   if (term_at(last) != last_term || last > last_index()) return;  // cut off since then
   raft_event persisted = event(RAFT_PERSISTED_ENTRIES, now);
   persisted.persisted_entries.index = last.value;
@@ -251,7 +240,7 @@ void RaftGroup::Core::snapshot_taken(LogIndex last_index, std::uint32_t trailing
   taken.snapshot.metadata = to_core(*snapshot_);
   taken.snapshot.trailing = trailing;
   must_step(taken, {}, "note a snapshot");
-  configurations_.trim(LogIndex(raft_.trail.offset));
+  configurations_.trim(raft_.last_forgotten());
 }
 
 bool RaftGroup::Core::sole_voter() const {
@@ -291,11 +280,11 @@ void RaftGroup::Core::notice_pause(Millis now) {
 bool RaftGroup::Core::set_leader_timeout(Millis timeout, Millis now) {
   const auto wanted = std::max(static_cast<std::uint32_t>(timeout.count()), options_.election_timeout_ms);
   if (std::exchange(leader_timeout_ms_, wanted) == wanted || leader() == NodeId()) return false;
-  raft_set_election_timeout(&raft_, wanted);
+  raft_set_election_timeout(raft_.get(), wanted);
   // A shorter timeout may be over on all followers at once. Its random part stays ahead, so that they don't split the vote.
   if (role() == RaftRole::follower && now > Millis(wanted)) {
     now_ = std::max(now_, now);
-    raft_.election_timer_start = std::max(raft_.election_timer_start, static_cast<raft_time>(now.count()) - wanted);
+    raft_.start_election_timer(std::max(raft_.election_timer_start(), now - Millis(wanted)));
   }
   return true;
 }
@@ -303,10 +292,10 @@ bool RaftGroup::Core::set_leader_timeout(Millis timeout, Millis now) {
 /// A vote takes the candidate's sync and then the voter's. With a fixed time-out, slow disks would never elect anybody.
 /// Returns false while the candidate's own vote is not durable, because it has asked nobody yet.
 bool RaftGroup::Core::prepare_next_election() {
-  if (raft_.candidate_state.in_pre_vote) return true;
+  if (raft_.in_pre_vote()) return true;
   if (!gate_.durable()) return false;
-  // The setter would also prolong the election that has just failed.
-  raft_.election_timeout = std::min(2 * raft_.election_timeout, kMostBackOff * options_.election_timeout_ms);
+  raft_.set_next_election_timeout(
+      std::min(2 * raft_.election_timeout_ms(), kMostBackOff * options_.election_timeout_ms));
   return true;
 }
 
@@ -315,11 +304,11 @@ void RaftGroup::Core::tick(Millis now) {
   if (!running()) return;
   raft_event timeout = event(RAFT_TIMEOUT, now);
   last_tick_ = now_;
-  if (role() == RaftRole::follower && sole_voter() && !writing() && timeout.time >= raft_timeout(&raft_)) {
+  if (role() == RaftRole::follower && sole_voter() && !writing() && timeout.time >= raft_timeout(raft_.get())) {
     if (claimed_term_ != term()) return claim_next_term(now);
     if (!gate_.durable()) return;
   }
-  if (role() == RaftRole::candidate && timeout.time >= raft_timeout(&raft_) && !prepare_next_election()) return;
+  if (role() == RaftRole::candidate && timeout.time >= raft_timeout(raft_.get()) && !prepare_next_election()) return;
   must_step(timeout, {}, "note a timeout");
   continue_hand_over(now);
 }
@@ -327,15 +316,15 @@ void RaftGroup::Core::tick(Millis now) {
 Millis RaftGroup::Core::next_timeout() const {
   if (!running()) return now_ + kNever;
   // A leader without other servers sends no heartbeats and can't lose contact.
-  if (role() == RaftRole::leader && raft_.configuration.n == 1) return now_ + kNever;
-  const Millis at(static_cast<Millis::rep>(raft_timeout(&raft_)));
+  if (role() == RaftRole::leader && raft_.servers().size() == 1) return now_ + kNever;
+  const Millis at(static_cast<Millis::rep>(raft_timeout(raft_.get())));
   // The core still counts a server that it does not send to any more. That must not make a busy loop.
   return at > last_tick_ ? at : last_tick_ + Millis(options_.heartbeat_ms);
 }
 
 std::optional<LogIndex> RaftGroup::Core::acknowledged_by(NodeId server) const {
   raft_index match = 0;
-  if (role() != RaftRole::leader || raft_match_index(&raft_, static_cast<raft_id>(server.value), &match) != 0)
+  if (role() != RaftRole::leader || raft_match_index(raft_.get(), static_cast<raft_id>(server.value), &match) != 0)
     return std::nullopt;
   return LogIndex(match);
 }
@@ -355,30 +344,15 @@ std::optional<RaftMessage> RaftGroup::Core::heartbeat(NodeId server, Millis now)
   return beat;
 }
 
-RaftRole RaftGroup::Core::role() const {
-  if (failed_) return RaftRole::follower;
-  switch (raft_.state) {
-    case RAFT_LEADER: return RaftRole::leader;
-    case RAFT_CANDIDATE: return RaftRole::candidate;
-    default: return RaftRole::follower;
-  }
-}
-
 bool RaftGroup::Core::ready() const {
   return role() == RaftRole::leader && barrier_term_ == term() && applied_ >= barrier_index_;
 }
 
 NodeId RaftGroup::Core::leader() const {
-  if (failed_ || raft_.state == RAFT_CANDIDATE) return {};
-  if (raft_.state == RAFT_LEADER) return self_;
+  if (failed_ || role() == RaftRole::candidate) return {};
+  if (role() == RaftRole::leader) return self_;
   if (leader_term_ != term()) return {};  // the core keeps the old leader when a vote raises the term
-  return NodeId(static_cast<std::int32_t>(raft_.follower_state.current_leader.id));
-}
-
-LogIndex RaftGroup::Core::last_index() const {
-  const raft_trail& trail = raft_.trail;
-  if (trail.front == trail.back) return LogIndex(trail.snapshot.index);
-  return LogIndex(trail.records[(trail.back + trail.size - 1) % trail.size].index);
+  return raft_.leader();
 }
 
 const RaftConfiguration& RaftGroup::Core::configuration() const {

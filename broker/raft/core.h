@@ -15,9 +15,9 @@
 
 #include "broker/raft/configuration.h"
 #include "broker/raft/hard_state_gate.h"
+#include "broker/raft/library_state.h"
 #include "broker/raft/messages.h"
 #include "broker/raft/raft_group.h"
-#include "broker/raft/raft_library.h"
 #include "broker/raft/uncommitted_tail.h"
 
 namespace sluice::broker {
@@ -35,7 +35,6 @@ Term last_log_term(const RaftRecovery& recovery);
 class RaftGroup::Core {
  public:
   Core(RaftGroupId group, NodeId self, std::string address, RaftOptions options, Random& random, RaftOutput& output);
-  ~Core();
   Core(const Core&) = delete;
   Core& operator=(const Core&) = delete;
 
@@ -59,15 +58,15 @@ class RaftGroup::Core {
   bool is_term_planned() const { return planned_term_ == term(); }
   std::optional<Millis> resumed_at() const { return resumed_at_; }
 
-  RaftRole role() const;
+  RaftRole role() const { return failed_ ? RaftRole::follower : raft_.role(); }
   bool ready() const;
   bool failed() const { return failed_; }
-  Term term() const { return Term(raft_.current_term); }
+  Term term() const { return raft_.term(); }
   NodeId leader() const;
-  LogIndex last_index() const;
-  LogIndex first_index() const { return LogIndex(raft_.trail.offset + 1); }
+  LogIndex last_index() const { return raft_.last_index(); }
+  LogIndex first_index() const { return raft_.last_forgotten().next(); }
   LogIndex commit_index() const { return commit_; }
-  Term term_at(LogIndex index) const { return Term(trail_term(raft_.trail, index.value)); }
+  Term term_at(LogIndex index) const { return raft_.term_at(index); }
   bool has_entry(LogIndex index, Term term) const { return index <= commit_ || term_at(index) == term; }
   const std::optional<SnapshotMeta>& checkpoint() const { return snapshot_; }
   const RaftConfiguration& configuration() const;
@@ -101,7 +100,7 @@ class RaftGroup::Core {
   };
 
   bool running() const { return started_ && !failed_; }
-  bool writing() const { return raft_.last_stored < last_index().value; }
+  bool writing() const { return raft_.last_stored() < last_index(); }
   raft_event event(raft_event_type type, Millis now);
   /// Makes one raft_step() with all its effects, and returns libraft's code.
   int step(raft_event& event, const Event& brought);
@@ -140,14 +139,14 @@ class RaftGroup::Core {
   bool prepare_next_election();
 
   // core_hand_over.cc
-  bool hands_over() const { return hand_over_.term == term() || raft_transferee(&raft_) != 0; }
+  bool hands_over() const { return hand_over_.term == term() || raft_transferee(raft_.get()) != 0; }
   void continue_hand_over(Millis now);
 
   const RaftGroupId group_;
   const NodeId self_;
   const RaftOptions options_;
   RaftOutput& output_;
-  raft raft_{};
+  RaftLibraryState raft_;
 
   bool started_ = false, failed_ = false, stepping_ = false;
   Millis now_{0};

@@ -14,7 +14,7 @@ constexpr std::size_t kMaxBehindChange = 256;  // further messages are lost, as 
 }  // namespace
 
 void RaftGroup::Core::publish(const raft_update& update, const Event& brought) {
-  gate_.want({Term(raft_.current_term), NodeId(static_cast<std::int32_t>(raft_.voted_for))});
+  gate_.want({raft_.term(), raft_.vote()});
   write_hard_state();
   publish_standing();
   if (update.flags & RAFT_UPDATE_ENTRIES) publish_entries(update, brought);
@@ -33,7 +33,8 @@ void RaftGroup::Core::publish_standing() {
   if (standing.role != RaftRole::leader) tail_.clear();
   const bool was_led = std::exchange(standing_, standing).leader != NodeId(), is_led = standing.leader != NodeId();
   const std::uint32_t timeout_ms = is_led ? leader_timeout_ms_ : options_.election_timeout_ms;
-  if ((is_led || was_led) && raft_.election_timeout != timeout_ms) raft_set_election_timeout(&raft_, timeout_ms);
+  if ((is_led || was_led) && raft_.election_timeout_ms() != timeout_ms)
+    raft_set_election_timeout(raft_.get(), timeout_ms);
   output_.role_changed(standing.role, standing.term, standing.leader);
 }
 
@@ -95,7 +96,7 @@ void RaftGroup::Core::publish_messages(const raft_update& update, const Event& b
 }
 
 void RaftGroup::Core::split_append(RaftMessage message) {
-  if (message.prev_index.value == 0 && raft_.trail.offset > 0) {
+  if (message.prev_index.value == 0 && raft_.last_forgotten().value > 0) {
     // The core takes a checkpoint at index 1 for entry 1 itself, and would never send anything.
     message.kind = RaftMessage::Kind::install_snapshot;
     message.snapshot = snapshot_;
@@ -117,7 +118,7 @@ void RaftGroup::Core::split_append(RaftMessage message) {
 
 LogIndex RaftGroup::Core::unwritten_change() const {
   const ConfigurationLog::Item* change = configurations_.latest();
-  return change != nullptr && change->index.value > raft_.last_stored ? change->index : LogIndex();
+  return change != nullptr && change->index > raft_.last_stored() ? change->index : LogIndex();
 }
 
 void RaftGroup::Core::send_append(RaftMessage message) {
@@ -151,8 +152,8 @@ void RaftGroup::Core::send(RaftMessage message) {
 
 void RaftGroup::Core::publish_committed() {
   // The core's commit index goes back when an older message of a leader arrives late.
-  commit_ = std::max(commit_, LogIndex(raft_.commit_index));
-  const LogIndex upto = std::min(commit_, LogIndex(raft_.last_stored));
+  commit_ = std::max(commit_, raft_.commit_index());
+  const LogIndex upto = std::min(commit_, raft_.last_stored());
   if (upto <= given_) return;
   given_ = upto;
   tail_.committed(upto);

@@ -41,23 +41,21 @@ void RaftGroup::Core::skip_snapshotted(RaftMessage& message) const {
   // Entries up to our snapshot are committed, so a leader of our term or a later one has the same
   // entries. The core has forgotten them. It takes a late copy of the log's beginning for new entries.
   // It also refuses entries that follow the last forgotten one, although it has acknowledged that one.
-  const raft_trail& trail = raft_.trail;
-  if (message.term < term() || trail.offset == 0 || message.prev_index.value > trail.offset ||
-      message.prev_index.value == trail.snapshot.index)
+  const LogIndex forgotten = raft_.last_forgotten(), base = raft_.snapshot_index();
+  if (message.term < term() || forgotten.value == 0 || message.prev_index > forgotten || message.prev_index == base)
     return;
-  const LogIndex base(trail.snapshot.index);
   const std::uint64_t skipped = std::min<std::uint64_t>(base.value - message.prev_index.value, message.entries.size());
   message.entries.erase(message.entries.begin(), message.entries.begin() + static_cast<std::ptrdiff_t>(skipped));
   message.entry_count = static_cast<std::uint32_t>(message.entries.size());
   message.prev_index = base;
-  message.prev_term = Term(trail.snapshot.term);
+  message.prev_term = raft_.snapshot_term();
 }
 
 void RaftGroup::Core::settle_earlier_change(const RaftMessage& message, Millis now) {
   // A change is made only after the one before it is committed. But the core remembers only one uncommitted
   // change. If it had to give up the second, it would take back both. So it is told that the first one is
   // committed before it sees the second. That is true only if its log agrees with the leader's.
-  const LogIndex earlier(raft_.configuration_uncommitted_index);
+  const LogIndex earlier = raft_.uncommitted_change();
   if (earlier.value == 0 || message.entries.empty() || message.entries[0].type != EntryType::change) return;
   if (message.term < term() || earlier > message.prev_index || term_at(message.prev_index) != message.prev_term) return;
   const ConfigurationLog::Item* change = configurations_.at(earlier);
@@ -71,7 +69,7 @@ void RaftGroup::Core::discount_late_refusal(RaftMessage& message) const {
   // count a negative number of entries under way, and never send the follower another entry.
   raft_index match = 0;
   if (message.rejected.value == 0 || message.term != term() || role() != RaftRole::leader ||
-      raft_match_index(&raft_, static_cast<raft_id>(message.from.value), &match) != 0)
+      raft_match_index(raft_.get(), static_cast<raft_id>(message.from.value), &match) != 0)
     return;
   message.last_log_index = std::max(message.last_log_index, LogIndex(match));
   if (message.rejected.value > match) return;
@@ -147,8 +145,7 @@ void RaftGroup::Core::deliver(const RaftMessage& message, Millis now) {
 }
 
 bool RaftGroup::Core::votes() const {
-  const raft_configuration& own = raft_.configuration;
-  return std::any_of(own.servers, own.servers + own.n, [&](const raft_server& server) {
+  return std::ranges::any_of(raft_.servers(), [&](const raft_server& server) {
     return server.id == static_cast<raft_id>(self_.value) && server.role == RAFT_VOTER;
   });
 }
@@ -161,11 +158,11 @@ void RaftGroup::Core::vote_as_asked(const RaftMessage& message, Millis now) {
   // again. The core does refuse, so it sees this server as a voter while it handles this one message.
   //
   // The core also never forgets a leader that it can't succeed. Here a leader counts only if it was heard of lately.
-  if (now_ - leader_heard_ >= Millis(options_.election_timeout_ms)) raft_.follower_state.current_leader.id = 0;
+  if (now_ - leader_heard_ >= Millis(options_.election_timeout_ms)) raft_.forget_leader();
   raft_configuration voting = broker::to_core(RaftConfiguration{{self_, "self", ServerRole::voter}});
-  std::swap(raft_.configuration, voting);
+  raft_.swap_configuration(voting);
   deliver(message, now);
-  std::swap(raft_.configuration, voting);
+  raft_.swap_configuration(voting);
   raft_configuration_close(&voting);
 }
 

@@ -179,18 +179,4 @@ void to_core_entries(std::span<const Entry> entries, void* batch, std::vector<ra
   }
 }
 
-raft_term trail_term(const raft_trail& trail, raft_index index) {
-  const unsigned count = trail.front <= trail.back ? trail.back - trail.front : trail.size - trail.front + trail.back;
-  // A record has the last index of its term. So the first record from the left that reaches `index` has its term.
-  raft_term term = 0;
-  if (index > trail.offset) {
-    for (unsigned i = count; i > 0; --i) {
-      const auto& record = trail.records[(trail.front + i - 1) % trail.size];
-      if (record.index < index) break;
-      term = record.term;
-    }
-  }
-  return term == 0 && index == trail.snapshot.index ? trail.snapshot.term : term;
-}
-
 }  // namespace sluice::broker

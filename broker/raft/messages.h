@@ -18,7 +18,4 @@ RaftMessage from_core(const raft_message& message, NodeId self);
 /// Converts entries for the core, which borrows their payloads. The core frees `batch` when it has finished with them.
 void to_core_entries(std::span<const Entry> entries, void* batch, std::vector<raft_entry>& out);
 
-/// The term of an entry in the core's log, or of the last entry in its snapshot; 0: it has neither.
-raft_term trail_term(const raft_trail& trail, raft_index index);
-
 }  // namespace sluice::broker

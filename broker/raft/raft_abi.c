@@ -4,7 +4,6 @@
 
 struct sluice_raft_abi {
   size_t raft_size, event_size, update_size, message_size, trail_offset;
-  int header_version;
 };
 struct sluice_raft_abi sluice_raft_abi(void);
 
@@ -15,6 +14,5 @@ struct sluice_raft_abi sluice_raft_abi(void) {
   abi.update_size = sizeof(struct raft_update);
   abi.message_size = sizeof(struct raft_message);
   abi.trail_offset = offsetof(struct raft, trail);
-  abi.header_version = RAFT_VERSION_NUMBER;
   return abi;
 }

@@ -20,7 +20,6 @@ extern "C" {
 /// The values that raft_abi.c sees when it is compiled as C. C++ must see the same.
 struct sluice_raft_abi {
   size_t raft_size, event_size, update_size, message_size, trail_offset;
-  int header_version;
 };
 struct sluice_raft_abi sluice_raft_abi(void);
 }
