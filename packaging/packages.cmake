@@ -34,9 +34,12 @@ endif()
 set(CPACK_DEBIAN_PACKAGE_GENERATE_SHLIBS ON)
 set(version "${PROJECT_VERSION}-${CPACK_DEBIAN_PACKAGE_RELEASE}")
 
+# Snapshots after this release of libraft free memory in other places (broker/raft/library_check.h). Debian's revisions of it fit.
+set(libraft "libraft0 (>= 0.22.1), libraft0 (<< 0.22.1+)")
+
 set(CPACK_DEBIAN_BROKER_PACKAGE_NAME sluice-broker)
 set(CPACK_DEBIAN_BROKER_PACKAGE_SECTION net)
-set(CPACK_DEBIAN_BROKER_PACKAGE_DEPENDS "systemd | systemd-standalone-sysusers")
+set(CPACK_DEBIAN_BROKER_PACKAGE_DEPENDS "${libraft}, systemd | systemd-standalone-sysusers")
 # The command line creates the first user. Checks of https addresses trust the system's CAs.
 set(CPACK_DEBIAN_BROKER_PACKAGE_RECOMMENDS "sluice-cli, ca-certificates")
 set(CPACK_COMPONENT_BROKER_DESCRIPTION
@@ -69,11 +72,15 @@ set(CPACK_COMPONENT_LIBRARY_DESCRIPTION
 
 set(CPACK_DEBIAN_DEV_PACKAGE_NAME libsluice-dev)
 set(CPACK_DEBIAN_DEV_PACKAGE_SECTION libdevel)
-set(CPACK_DEBIAN_DEV_PACKAGE_DEPENDS "${library_package} (= ${version})")
+set(CPACK_DEBIAN_DEV_PACKAGE_DEPENDS "${library_package} (= ${version}), ${libraft}")
 set(CPACK_DEBIAN_DEV_PACKAGE_SUGGESTS libasio-dev)
 set(CPACK_COMPONENT_DEV_DESCRIPTION
   "Client library of the Sluice message broker, for development\n Headers, files for CMake and pkg-config, examples, and a broker that lives in\n the process of a unit test.")
 
+if(NOT LLHTTP_LIBRARY)
+  execute_process(COMMAND dpkg-query --show [[--showformat=${source:Package} (= ${source:Version})]] node-llhttp
+    OUTPUT_VARIABLE llhttp_source ERROR_QUIET)
+endif()
 set(copyright ${CMAKE_CURRENT_BINARY_DIR}/copyright)
 configure_file(${PROJECT_SOURCE_DIR}/LICENSE ${copyright} COPYONLY)
 foreach(pair broker:sluice-broker gateway:sluice-gateway cli:sluice-cli library:${library_package} dev:libsluice-dev)
@@ -84,7 +91,10 @@ foreach(pair broker:sluice-broker gateway:sluice-gateway cli:sluice-cli library:
     install(FILES ${copyright} DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/${package} COMPONENT ${component})
   endif()
   # Their programs contain llhttp where Debian has only its sources. So does the broker for unit tests.
-  if(NOT LLHTTP_LIBRARY AND component MATCHES "^(broker|cli|gateway|dev)$")
+  if(llhttp_source AND component MATCHES "^(broker|cli|gateway|dev)$")
+    # Scanners learn its version from Built-Using. CPack has no variable for that field, so it follows the section's line.
+    string(TOUPPER ${component} upper)
+    string(APPEND CPACK_DEBIAN_${upper}_PACKAGE_SECTION "\nBuilt-Using: ${llhttp_source}")
     file(REAL_PATH ${LLHTTP_SOURCES}/../doc/node-llhttp/copyright notice)
     install(FILES ${notice} RENAME copyright.llhttp DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/${package} COMPONENT ${component})
   endif()
