@@ -1,8 +1,10 @@
 // The client's side of TLS: whom it trusts, and what it says about a certificate that it does not accept.
 #include <fmt/core.h>
 #include <openssl/err.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <utility>
 
 #include "protocol/transport/net/event_loop_impl.h"
@@ -22,6 +24,21 @@ bool is_pin(std::string_view text) {
   constexpr std::string_view kStart = "sha256:";
   return text.starts_with(kStart) && text.size() == kStart.size() + 64 &&
          text.find_first_not_of("0123456789abcdef", kStart.size()) == std::string_view::npos;
+}
+
+/// OpenSSL looks for CAs where the system that built it keeps them. On another system, the usual bundles take that place.
+void trust_system(SSL_CTX* context) {
+  SSL_CTX_set_default_verify_paths(context);
+  if (std::getenv(X509_get_default_cert_file_env()) != nullptr ||
+      std::getenv(X509_get_default_cert_dir_env()) != nullptr || ::access(X509_get_default_cert_file(), F_OK) == 0 ||
+      ::access(X509_get_default_cert_dir(), F_OK) == 0)
+    return;
+  for (const char* const bundle : {"/etc/ssl/certs/ca-certificates.crt",                 // Debian, Alpine, Arch
+                                   "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",  // Fedora, RHEL
+                                   "/etc/pki/tls/certs/ca-bundle.crt",                   // their older name
+                                   "/etc/ssl/ca-bundle.pem",                             // SUSE
+                                   "/etc/ssl/cert.pem"})
+    if (SSL_CTX_load_verify_file(context, bundle) == 1) return;
 }
 
 /// Verifies the chain as usual, with the pinned certificate as the only one that is trusted.
@@ -187,7 +204,7 @@ Result<std::shared_ptr<TlsClient>> TlsClient::make(const TlsTrust& trust, std::s
   }
   SSL_CTX_set_verify(ssl, trust.kind == TlsTrust::Kind::anybody ? SSL_VERIFY_NONE : SSL_VERIFY_PEER, nullptr);
   switch (trust.kind) {
-    case TlsTrust::Kind::system: SSL_CTX_set_default_verify_paths(ssl); break;
+    case TlsTrust::Kind::system: trust_system(ssl); break;
     case TlsTrust::Kind::pin: SSL_CTX_set_cert_verify_callback(ssl, verify_with_pin, &context->trust.value); break;
     case TlsTrust::Kind::file:
       ERR_clear_error();
