@@ -30,4 +30,5 @@ install(DIRECTORY ${PROJECT_SOURCE_DIR}/client/examples DESTINATION ${CMAKE_INST
 file(CREATE_LINK ../examples ${CMAKE_CURRENT_BINARY_DIR}/examples SYMBOLIC)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/examples DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/libsluice-dev/client COMPONENT dev)
 
+add_subdirectory(archive)
 include(packages.cmake)

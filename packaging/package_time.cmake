@@ -7,3 +7,6 @@ if("$ENV{SOURCE_DATE_EPOCH}" STREQUAL "")
   endif()
   set(ENV{SOURCE_DATE_EPOCH} ${seconds})
 endif()
+if(PRINT)  # for scripts/archive
+  message(STATUS $ENV{SOURCE_DATE_EPOCH})
+endif()

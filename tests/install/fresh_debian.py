@@ -1,4 +1,4 @@
-"""A fresh Debian in a directory, and the packages of a build: what `container` and `first_hour` share.
+"""A fresh Debian in a directory, and the packages of a build: what the tests in this folder share.
 
 A test's files are in memory and in a mount namespace of its own, so nothing is left behind. The only exception is the
 archive of a minimal Debian, which debootstrap makes once, in $SLUICE_SYSTEMS or ~/.cache/sluice.
@@ -40,9 +40,9 @@ def check(holds, what):
 
 
 def packages(into):
-    """The packages of the broker, of the gateway and of the command line, as `./dev package` makes them."""
+    """The packages of the broker, of the gateway and of the command line, as `./dev package` makes them but with a quicker compression."""
     config = into / "config.cmake"
-    config.write_text(f'include("{BUILD}/CPackConfig.cmake")\nset(CPACK_COMPONENTS_ALL broker gateway cli)\n')
+    config.write_text(f'include("{BUILD}/CPackConfig.cmake")\nset(CPACK_COMPONENTS_ALL broker gateway cli)\nset(CPACK_DEBIAN_COMPRESSION_TYPE zstd)\n')
     run("cpack", "--config", config, "-B", into)
 
 
@@ -68,6 +68,12 @@ def debian(codename, root):
     (root / "etc/dpkg/dpkg.cfg.d/unsafe-io").write_text("force-unsafe-io\n")  # as the images have it
 
 
+def commands(page, heading):
+    """The shell blocks below a heading of the manual."""
+    section = re.search(rf"^#+ {heading}\n(.*?)(?=^##|\Z)", (ROOT / "docs" / page).read_text(), re.MULTILINE | re.DOTALL)[1]
+    return re.findall(r"^```sh\n(.*?)^```", section, re.MULTILINE | re.DOTALL)
+
+
 @contextlib.contextmanager
 def workplace():
     """Starts the test again with mounts of its own, and gives it a directory in memory. Prints the test's last line."""
@@ -78,7 +84,7 @@ def workplace():
         os.environ["PATH"] += ":/usr/sbin"
         os.execvp("unshare", ["unshare", "--mount", sys.executable, *sys.argv])
     work = pathlib.Path(tempfile.mkdtemp(prefix=f"sluice-{TEST}-"))
-    run("mount", "-t", "tmpfs", "-o", "size=3G,mode=755", "tmpfs", work)
+    run("mount", "-t", "tmpfs", "-o", "size=12G,mode=755", "tmpfs", work)
     try:
         yield work
     finally:
