@@ -96,6 +96,10 @@ extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []
 
+# The default seccomp profile forbids io_uring, so the nodes use threads. To allow it, copy packaging/container/seccomp.json to
+# /var/lib/kubelet/seccomp/sluice.json on each machine, and set this to sluice.json. Gateways keep the default profile.
+seccompProfile: ""
+
 # These three apply to nodes and gateways. Where the platform assigns ids, as OpenShift does, set the three ids to null.
 podSecurityContext:
   runAsNonRoot: true

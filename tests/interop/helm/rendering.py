@@ -41,7 +41,7 @@ class Rendering(ChartTest):
         self.assertEqual(pod["containers"][0]["image"], f"registry.example/sluice:{version}")
         self.assertEqual("{runAsUser}:{fsGroup}".format(**pod["securityContext"]), image_says("USER"))
         self.assertIn({"name": "data", "mountPath": image_says("VOLUME")}, pod["containers"][0]["volumeMounts"])
-        self.assertRegex(image_says("COPY"), "sluice-broker_.*sluice-cli_.*sluice-gateway_")
+        self.assertRegex(image_says("COPY --from=build"), "sluice-broker_.*sluice-cli_.*sluice-gateway_")
 
     def test_each_rendering_is_the_same_and_has_no_secret(self):
         first, second = (self.ok("helm", "template", "sluice", CHART, IMAGE, EVERYTHING, *flags) for flags in ([], ["--is-upgrade"]))
@@ -87,6 +87,11 @@ class Rendering(ChartTest):
         objects = self.render(EVERYTHING, values="{podSecurityContext: {runAsUser: null, runAsGroup: null, fsGroup: null}, gateway: {replicas: null}}")
         self.assertEqual(set(pod_of(objects[NODES])["securityContext"]), {"runAsNonRoot", "fsGroupChangePolicy", "seccompProfile"})
         self.assertNotIn("replicas", objects[GATEWAYS]["spec"])
+
+    def test_only_the_nodes_get_the_seccomp_profile_for_io_uring(self):
+        objects = self.render(EVERYTHING, values="{seccompProfile: sluice.json}")
+        self.assertEqual([pod_of(objects[part])["containers"][0]["securityContext"].get("seccompProfile") for part in (NODES, GATEWAYS)],
+                         [{"type": "Localhost", "localhostProfile": "sluice.json"}, None])
 
     def test_similar_releases_share_no_name(self):
         for first, second in (("x" * 52 + "a", "x" * 52 + "b"), ("a.b", "a-b")):

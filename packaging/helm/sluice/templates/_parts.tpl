@@ -41,8 +41,10 @@ terminationGracePeriodSeconds: {{ int .values.terminationGracePeriodSeconds }}
 image: {{ print $image.repository (empty $image.digest | ternary (print ":" $tag) (print "@" $image.digest)) | quote }}
 imagePullPolicy: {{ $image.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError
+{{- $security := .root.Values.securityContext | default dict | deepCopy }}
+{{- with .values.seccompProfile }}{{ $_ := set $security "seccompProfile" (dict "type" "Localhost" "localhostProfile" .) }}{{ end }}
 securityContext:
-  {{- .root.Values.securityContext | default dict | toYaml | nindent 2 }}
+  {{- $security | toYaml | nindent 2 }}
 resources:
   {{- .values.resources | default dict | toYaml | nindent 2 }}
 {{- range $probe, $path := dict "livenessProbe" "/livez" "readinessProbe" "/readyz" }}
