@@ -5,11 +5,13 @@ import pty
 import re
 import shutil
 import subprocess
+import sys
 import tempfile
 import unittest
 
 DEV = pathlib.Path(__file__).resolve().parents[2] / "dev"
 CMAKE = """#!/bin/sh
+[ "$1" != --list-presets ] || exit 0
 echo "$1" >>calls
 echo "$@" >last-call
 [ "$1" != --preset ] || echo "$@" >configured
@@ -18,11 +20,12 @@ echo "$@" >last-call
 mkdir -p "build/$2"
 [ -e "build/$2/CMakeCache.txt" ] || echo "CMAKE_HOME_DIRECTORY:INTERNAL=$PWD" >"build/$2/CMakeCache.txt"
 printf '%s\\n' "$@" | sed -n 's/^-D\\(.*\\)=/\\1:BOOL=/p' >>"build/$2/CMakeCache.txt"
+! grep -q "$BREAK:BOOL=ON" "build/$2/CMakeCache.txt" || [ -z "$BREAK" ] || exit 1
 touch "build/$2/build.ninja"
 """
 
 
-class DevTest(unittest.TestCase):
+class Checkout(unittest.TestCase):
     def setUp(self):
         scratch = tempfile.TemporaryDirectory()
         self.addCleanup(scratch.cleanup)
@@ -30,14 +33,17 @@ class DevTest(unittest.TestCase):
         self.checkout = self.scratch / "checkout"
         (self.checkout / "scripts").mkdir(parents=True)
         shutil.copy(DEV, self.checkout)
-        for name in ("build_progress", "progress.py", "remove_stale"):
+        for name in ("build_progress", "progress.py", "remove_stale", "check_tools", "packages", "run-container"):
             shutil.copy(DEV.parent / "scripts" / name, self.checkout / "scripts")
         for path, text in ((self.scratch / "cmake", CMAKE), (self.checkout / "scripts" / "setup", '#!/bin/sh\necho "$@" >>installed\n'),
+                           (self.checkout / "scripts" / "on_debian", '#!/bin/sh\n[ -z "$ELSEWHERE" ]\n'),
                            (self.checkout / "scripts" / "run-gateway", '#!/bin/sh\necho both "$@"\n'),
                            (self.checkout / "scripts" / "run-broker", '#!/bin/sh\necho "$@"\n')):
             path.write_text(text)
             path.chmod(0o755)
 
+
+class DevTest(Checkout):
     def build(self, checkout):
         """Returns the arguments that `./dev build` gave to cmake."""
         (checkout / "calls").unlink(missing_ok=True)
@@ -78,7 +84,7 @@ class DevTest(unittest.TestCase):
     def test_run_installs_and_configures_only_what_it_needs(self):
         self.run_broker()
         self.assertEqual((self.checkout / "installed").read_text(), "build libraries\n")
-        self.assertEqual((self.checkout / "configured").read_text(), "--preset release -DSLUICE_GATEWAY=OFF -DSLUICE_TESTS=OFF -DSLUICE_BENCH=OFF\n")
+        self.assertEqual((self.checkout / "configured").read_text(), "--preset release --log-level=NOTICE -DSLUICE_GATEWAY=OFF -DSLUICE_TESTS=OFF -DSLUICE_BENCH=OFF\n")
         self.run_broker("--gateway")
         self.assertIn("-DSLUICE_GATEWAY=ON", (self.checkout / "configured").read_text())
 
@@ -115,6 +121,66 @@ class DevTest(unittest.TestCase):
         self.assertFalse((copy / "build" / "release" / "object").exists())
         self.assertIn(str(copy), (copy / "build" / "release" / "CMakeCache.txt").read_text())
         self.assertEqual(self.build(self.checkout), ["--build"])  # the copy did not change the original
+
+
+class OtherSystemTest(Checkout):
+    """The PATH has only what the test puts there, so no real engine is ever called."""
+
+    def setUp(self):
+        super().setUp()
+        for name in "bash cat dirname fold grep mkdir mktemp ninja nproc rm sed seq tee touch uname".split():
+            (self.scratch / name).symlink_to(shutil.which(name))
+        (self.scratch / "python3").symlink_to(sys.executable)
+        self.program("clang++-21", "")
+
+    def program(self, name, script='[ "$1" = info ] || echo "${0##*/} $*"; [ "$1" != run ] || echo "sluiced ready now"'):
+        (self.scratch / name).unlink(missing_ok=True)
+        (self.scratch / name).write_text(f"#!/bin/sh\n{script}\n")
+        (self.scratch / name).chmod(0o755)
+
+    def dev_run(self, flags="", broken="--preset", status=0):
+        done = subprocess.run([self.checkout / "dev", "run", *flags.split()], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                              env={"PATH": str(self.scratch), "ELSEWHERE": "yes", "BREAK": broken}, timeout=60)
+        self.assertEqual(done.returncode, status, done.stdout)
+        self.assertFalse((self.checkout / "installed").exists())
+        return done.stdout
+
+    def test_compiles_where_the_dependencies_are_there(self):
+        self.program("docker")
+        self.assertIn("build/release/sluiced --shards 1", self.dev_run("--shards 1", broken=""))
+        self.assertNotIn("docker", self.dev_run(broken="--build", status=1))
+
+    def test_lists_what_is_missing_without_an_engine(self):
+        self.assertRegex(self.dev_run(status=1), "a message of the tool\n.*FAILED: install what is missing, or Docker or Podman")
+        for name in ("cmake", "ninja", "clang++-21"):
+            (self.scratch / name).unlink()
+        self.assertRegex(self.dev_run(status=1), "(?s)missing: CMake 3.25 or later, Ninja, clang 19 or later.*liburing-dev")
+
+    def test_a_missing_dependency_of_the_gateway_does_not_stop_the_next_broker(self):
+        self.dev_run("--gateway", broken="GATEWAY", status=1)
+        self.assertIn("build/release/sluiced", self.dev_run(broken="GATEWAY"))
+
+    def test_takes_the_first_engine_that_works(self):
+        self.program("docker", "exit 1")
+        self.program("podman")
+        self.assertRegex(self.dev_run("--shards 1"), r"(?s)`docker info` says why.*podman build .*podman run .* 127.0.0.1:4150:4150 .* --shards 1 ")
+
+    def test_a_mac_uses_the_image(self):
+        self.program("uname", "echo Darwin")
+        self.program("docker")
+        self.assertRegex(self.dev_run(broken=""), "(?s)only on Linux.*docker run")
+
+    def test_publishes_the_addresses_that_the_flags_name(self):
+        self.program("docker")
+        said = self.dev_run("--gateway --kafka-listen=localhost:9093 -- --listen 127.0.0.1:81 --otlp 127.0.0.1")
+        self.assertCountEqual(re.findall(r"--publish (\S+)", said), [f"127.0.0.1:{port}:{port}" for port in (9093, 4150, 8500, 81, 4317, 4318)])
+        self.assertIn("--set kafka.listen=0.0.0.0:9093", said)
+        self.assertIn("docker exec sluice-dev sluice-gateway --listen 0.0.0.0:81", said)
+
+    def test_refuses_flags_that_a_container_cannot_honour_before_it_builds(self):
+        self.program("docker")
+        for flags in ("--data-dir here", "--set data_dir=/tmp", "--set=data_dir=/tmp", "--kafka-listen 127.0.0.1:0", "--http-listen", "--set kafka.listen=:1"):
+            self.assertNotIn("docker build -", self.dev_run(flags, status=2))
 
 
 if __name__ == "__main__":
