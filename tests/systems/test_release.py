@@ -17,7 +17,7 @@ echo "$SAY"
 class Release(unittest.TestCase):
     def setUp(self):
         self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        files = dict.fromkeys(("dev", "scripts/setup", "scripts/debian13", "tests/install/container", "tests/install/first_hour"), RECORDER)
+        files = dict.fromkeys(("dev", "scripts/setup", "scripts/debian13", *(f"tests/install/{name}" for name in ("archive", "container", "first_hour", "machine"))), RECORDER)
         files |= {".gitignore": "calls\n", ".ci/passed": "", ".ci/skips": "# a comment\n\n^skipped .*: it is slow$\n", "web/page": "", "log/file": ""}
         for name, text in files.items():
             (self.root / name).parent.mkdir(parents=True, exist_ok=True)
