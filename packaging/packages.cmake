@@ -44,8 +44,7 @@ set(CPACK_DEBIAN_BROKER_PACKAGE_DEPENDS "${libraft}, systemd | systemd-standalon
 set(CPACK_DEBIAN_BROKER_PACKAGE_RECOMMENDS "sluice-cli, ca-certificates")
 set(CPACK_COMPONENT_BROKER_DESCRIPTION
   "Log-structured message broker\n A publish/subscribe broker that keeps acknowledged events on stable storage\n and speaks Kafka's protocol and one of its own.")
-set(CPACK_DEBIAN_BROKER_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_SOURCE_DIR}/debian/postinst
-  ${CMAKE_CURRENT_SOURCE_DIR}/debian/prerm ${CMAKE_CURRENT_SOURCE_DIR}/debian/conffiles)
+file(GLOB CPACK_DEBIAN_BROKER_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_SOURCE_DIR}/debian/*)
 set(CPACK_DEBIAN_BROKER_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 
 set(CPACK_DEBIAN_GATEWAY_PACKAGE_NAME sluice-gateway)
