@@ -12,7 +12,7 @@ from pathlib import Path
 from fresh_debian import TEST, check, run
 
 PACKAGES = "linux-image-cloud-amd64 tiny-initramfs systemd-sysv udev dbus"
-LIMIT_S = 600  # of one command; emulation is about 20 times slower than the host
+LIMIT_S = 120  # of one command, by the guest's clock
 # A command and its output are one line of base64 each. The shell starts last, so its greeting shows that the boot is complete.
 SHELL = f"""#!/bin/bash
 exec <>/dev/ttyS1 >&0
@@ -43,13 +43,13 @@ def make_disk(root: Path, disk: Path) -> None:
         (units / unneeded).symlink_to("/dev/null")
     (root / "etc/hostname").write_text("machine\n")
     (root / "etc/hosts").write_text("127.0.0.1 localhost machine\n")
-    (root / "etc/resolv.conf").write_text("nameserver 127.0.0.1\n")
+    (root / "etc/resolv.conf").write_text("nameserver 172.17.0.1\n")  # its own bridge; engines replace loopback by public servers
     run("mke2fs", "-q", "-t", "ext4", "-d", root, disk, "30G")
 
 
 class Machine:
     def __init__(self, line: socket.socket, console: Path) -> None:
-        line.settimeout(2 * LIMIT_S)
+        line.settimeout(15 * LIMIT_S)
         self.line, self.answers, self.console = line, line.makefile(), console
 
     def answer(self) -> str:
@@ -92,6 +92,7 @@ def booted(kernel: Path, disk: Path) -> Iterator[Machine]:
     console = disk.with_name("console")
     qemu = subprocess.Popen(
         ["setpriv", "--pdeathsig", "KILL", "qemu-system-x86_64", "-accel", "tcg", "-cpu", "Westmere", "-smp", "1", "-m", "4G",
+         "-icount", "shift=1",  # the guest's clock counts 2 ns for an instruction, so a slow or busy host causes no timeouts there
          "-nodefaults", "-nic", "none", "-display", "none", "-kernel", str(kernel),
          "-append", "root=/dev/nvme0n1 rootwait rw console=ttyS0 quiet mitigations=off norandmaps",  # these two make emulation faster
          "-drive", f"file={disk},format=raw,if=none,id=disk,cache=unsafe", "-device", "nvme,drive=disk,serial=sluice",
