@@ -54,12 +54,14 @@ struct ChangeQuery {
   std::vector<std::string> prefixes = {};  ///< of the subject; empty: any
   std::optional<std::uint64_t> revision = {};
   std::size_t offset = 0, limit = 50;
+  bool hides_system = false;  ///< see is_system_change()
 };
 struct ChangePage {
   std::vector<Change> changes;  ///< the newest first
   std::size_t total = 0;
   std::vector<std::string_view> denied = {};  ///< the tables that the caller may not read
   bool complete = true;                       ///< false: a feed is still being read, or can't be read
+  std::size_t system_total = 0;               ///< the system changes that match, hidden or not
 };
 
 struct TopicClientList {

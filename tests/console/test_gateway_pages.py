@@ -15,7 +15,7 @@ from test_hostile_text import ALL, TAG
 
 class GatewayPages(GatewayVerbs, test_looks.LooksTest, GatewayTest):
     def test_from_the_first_command_to_the_access_log(self):
-        self.open("gateways", "There is no gateway", "sluice gateway route add")
+        self.open("gateways", "There is no gateway", "sluice gateway route create")
         self.check("empty-gateways")
         service = self.service()
         self.verb("route add orders /orders --service orders --public")

@@ -58,7 +58,7 @@ class ByMouse(PageTest):
         self.open()
         self.page.click("Topics")
         self.page.click("orders")
-        self.page.sees("Live", "order 29")
+        self.page.sees("Following", "order 29")
         clients.produce(self.node, "orders", ["from a clock that is behind"], timestamps=[1000])
         self.page.sees("from a clock that is behind", without=["skipped"])
         clients.produce(self.node, "orders", [f"burst {nth}" for nth in range(3000)], linger_ms=500)

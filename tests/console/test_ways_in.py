@@ -58,7 +58,7 @@ def open_and_guarded():
         page.sees("Copied")
         page.press("/")
         page.find("input").send_keys(Keys.CONTROL, "v")
-        assert page.find("input").get_attribute("value") == "sluice consume direct --from -10 --follow --format json"
+        assert page.find("input").get_attribute("value") == "sluice consume direct --from -10 --follow --json"
         secret = site.secret("anna", "--admin")
         with nginx(site):
             page.open(f"{PROXY}/plain/")

@@ -18,6 +18,8 @@ export class ApiError extends Error {
   }
 }
 
+export const wrongInput = (message: string): ApiError => new ApiError(400, "invalid_argument", message);
+
 export const silentSince = signal<number | null>(null);
 export const needs = signal<"login" | "https" | null>(null);
 export const isOutdated = signal(false);

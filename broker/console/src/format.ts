@@ -58,10 +58,6 @@ export function zone(): string {
   return `${minutes < 0 ? "-" : "+"}${part(Math.abs(minutes) / 60)}:${part(Math.abs(minutes) % 60)}`;
 }
 
-/** The value of a datetime-local field for a time in a link, and back. */
-export const fieldOfTime = (time?: string): string => (time && Date.parse(time) ? localText(Date.parse(time)).slice(0, 19) : "");
-export const timeOfField = (value: string): string | undefined => (Date.parse(value) ? new Date(value).toISOString() : undefined);
-
 export const sentence = (text: string): string => visible(text.charAt(0).toUpperCase() + text.slice(1).replace(/\.?$/, "."));
 
 /** One word of a POSIX shell. */

@@ -6,7 +6,7 @@ export interface Related {
   cluster?: boolean;
   topics?: string[];
   queue?: string;
-  /** Changes of the versions, routes and configuration of these services. */
+  /** Changes of the versions, traffic splits and configuration of these services. */
   services?: string[];
   /** The same for the services that these groups or clients are named after: `billing-7f` belongs to `billing`. */
   clients?: string[];

@@ -8,9 +8,12 @@ export interface Route {
   parameters: URLSearchParams;
 }
 
+/** Links that earlier releases have made keep working. */
+const RENAMED = new Map([["from", "since"], ["to", "until"]]);
+
 function current(): Route {
   const [, page, query] = /^#?([^?]*)\??(.*)$/s.exec(location.hash) ?? [];
-  return { page, parameters: new URLSearchParams(query) };
+  return { page, parameters: new URLSearchParams([...new URLSearchParams(query)].map(([name, value]) => [RENAMED.get(name) ?? name, value])) };
 }
 
 export const route = signal(current());

@@ -52,8 +52,8 @@ function withStep(search: Search, step: SearchStep, isLive: boolean): Search {
   };
 }
 
-/** A search stops by itself after some matches, and after each GiB. `restarts` begins it anew. */
-export function useSearch(parameters: Parameters, isLive: boolean, restarts: number): [Search, { stop(): void; goOn(): void }] {
+/** A search stops by itself after some matches, and after each GiB. `restarts` begins it anew. Without parameters, nothing is asked. */
+export function useSearch(parameters: Parameters | undefined, isLive: boolean, restarts: number): [Search, { stop(): void; goOn(): void }] {
   const [search, setSearch] = useState(BEGINNING);
   const runs = useRef(0);
   const run = async (from: Search) => {
@@ -74,7 +74,8 @@ export function useSearch(parameters: Parameters, isLive: boolean, restarts: num
     }
   };
   useEffect(() => {
-    void run(BEGINNING);
+    if (parameters) void run(BEGINNING);
+    else setSearch({ ...BEGINNING, state: "over" });
     return () => void runs.current++;
   }, [withQuery("", parameters), isLive, restarts]);
   const stop = () => {

@@ -1,8 +1,6 @@
 // All pages, as the navigation lists them. A new page needs one row here, and an icon in parts/icon.tsx.
 import type { FunctionComponent } from "preact";
 import { AccessPage } from "./pages/access";
-import { ChangesPage } from "./pages/changes";
-import { ClientsPage } from "./pages/clients";
 import { GroupPage } from "./pages/group";
 import { GroupsPage } from "./pages/groups";
 import { NodesPage } from "./pages/nodes";
@@ -38,8 +36,8 @@ export const SECTIONS: Section[] = [
   { area: "Platform", name: "Locks", icon: "locks", pages: { locks: [deferred("LocksPage")] } },
   { area: "Platform", name: "Gateways", icon: "gateways", pages: { gateways: [deferred("GatewaysPage"), "set"], route: [deferred("GatewayRoutePage"), "set"] } },
 
-  { area: "Cluster", name: "Changes", icon: "changes", key: "6", pages: { changes: [ChangesPage] } },
+  { area: "Cluster", name: "Changes", icon: "changes", key: "6", pages: { changes: [deferred("ChangesPage")] } },
   { area: "Cluster", name: "Access", icon: "access", key: "7", pages: { access: [AccessPage, "who"] } },
   { area: "Cluster", name: "Nodes", icon: "nodes", key: "8", pages: { nodes: [NodesPage] } },
-  { area: "Cluster", name: "Clients", icon: "clients", key: "9", pages: { clients: [ClientsPage] } },
+  { area: "Cluster", name: "Clients", icon: "clients", key: "9", pages: { clients: [deferred("ClientsPage")] } },
 ];

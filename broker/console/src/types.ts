@@ -60,7 +60,7 @@ export interface Change {
   time_ms: number;
   kind: string;
   subject: string;
-  text: string;
+  summary: string;
   knows_before: boolean;
   by: string;
   from: string;
@@ -84,7 +84,8 @@ export interface TopicSums {
   growth_bytes_per_day: number;
 }
 
-export interface Topics extends List<TopicSums & { partitions: number; groups: number }> {
+export interface Topics extends List<TopicSums & { partitions: number; groups: number; queues: number }> {
+  system_total: number;
   groups_complete: boolean;
   disk?: Disk & { growth_bytes_per_day: number; watched_ms: number; full_ms: number | null };
 }
@@ -297,6 +298,7 @@ export interface Refusals {
 }
 
 export interface Settings extends List<SettingRow & Refusals & { name: string; overrides: SettingRow[] }> {
+  system_total: number;
   services: string[];
   layers: string[];
 }

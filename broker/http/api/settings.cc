@@ -1,6 +1,8 @@
 // The configuration of services, and the changes of the whole cluster.
 #include <fmt/core.h>
 
+#include "broker/core/console/change_summary.h"
+#include "broker/core/console/system_names.h"
 #include "broker/core/registry/registry_view.h"
 #include "broker/core/tables/config_layers.h"
 #include "broker/core/tables/tables.h"
@@ -81,6 +83,7 @@ JsonText change_json(const Change& change) {
                            {"kind", change.kind},
                            {"subject", change.subject},
                            {"text", change.text()},
+                           {"summary", summary_of(change)},
                            {"before", change.before},
                            {"after", change.after},
                            {"knows_before", change.knows_before},
@@ -173,6 +176,7 @@ void get_settings(const ApiCallPtr& call) {
   const auto service = call->given.optional_text("service"), profile = call->given.optional_text("profile"),
              key = call->given.optional_text("key");
   const ListPage page(call->given);
+  const bool hides_system = call->given.flag("hide_system");
   if (call->refuses_arguments() || (key && call->lacks(Resource::config, Operation::read, *key))) return;
   const ConfigLayers layers = layers_of(*call, service.value_or(""), profile);
   std::map<std::string, std::vector<const Row*>> by_name;
@@ -198,9 +202,11 @@ void get_settings(const ApiCallPtr& call) {
   });
   auto refusing = refusing_instances(*call);
   JsonText items = JsonText::list();
-  std::size_t total = 0;
+  std::size_t total = 0, system_total = 0;
   for (auto& [name, rows] : by_name) {
-    if (!page.has(total++)) continue;
+    const bool is_system = is_system_key(rows.front()->key);
+    system_total += is_system ? 1 : 0;
+    if ((is_system && hides_system) || !page.has(total++)) continue;
     std::ranges::sort(rows, {}, [&](const Row* row) {
       return std::pair(layers.name_of(row->key).value_or(LayeredName()).layer, std::string_view(row->key));
     });
@@ -215,6 +221,7 @@ void get_settings(const ApiCallPtr& call) {
   }
   call->reply(JsonText::object({{"items", items},
                                 {"total", total},
+                                {"system_total", system_total},
                                 {"services", JsonText::list(services)},
                                 {"layers", service ? JsonText::list(layers.prefixes()) : JsonText::list()}}));
 }
@@ -226,7 +233,8 @@ void get_changes(const ApiCallPtr& call) {
                     .to_ms = call->given.time("to").value_or(INT64_MAX),
                     .find = page.find,
                     .offset = page.offset,
-                    .limit = page.limit};
+                    .limit = page.limit,
+                    .hides_system = call->given.flag("hide_system")};
   if (call->refuses_arguments()) return;
   if (service) {
     query.tables = {kConfigTable};
@@ -236,6 +244,7 @@ void get_changes(const ApiCallPtr& call) {
     if (!call->refuses(found))
       call->reply(JsonText::object({{"items", JsonText::list(found->changes, change_json)},
                                     {"total", found->total},
+                                    {"system_total", found->system_total},
                                     {"denied", JsonText::list(found->denied)},
                                     {"complete", found->complete}}));
   });

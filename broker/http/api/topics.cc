@@ -1,6 +1,7 @@
 // Topics, and their clients.
 #include <fmt/core.h>
 
+#include "broker/core/console/system_names.h"
 #include "broker/http/api/api_call.h"
 
 namespace sluice::broker {
@@ -86,6 +87,12 @@ JsonText topic_queues_json(const ApiCall& call, const Figures& figures, const st
   return all;
 }
 
+std::ptrdiff_t count_queues_of(const std::string& topic, const Figures& figures, const Access& rights) {
+  return std::ranges::count_if(figures.queues, [&](const QueueFigures& queue) {
+    return queue.in_topic(topic) != nullptr && may_see_group(rights, queue.name);
+  });
+}
+
 JsonText topic_settings_json(const ApiCall& call, const TopicInfo& topic) {
   if (!call.rights().allows({Resource::topic, Operation::describe_configs}, topic.name)) return nullptr;
   return settings_json(describe_topic_settings(topic.settings));
@@ -117,15 +124,19 @@ void get_topics(const ApiCallPtr& call) {
   static constexpr std::array<std::string_view, 6> kSorts = {"name", "size", "records", "age", "rate", "growth"};
   const ListPage page(call->given);
   const std::string_view sort = call->given.choice("sort", kSorts);
-  const bool with_internal = call->given.flag("internal");
+  const bool with_internal = call->given.flag("internal"), hides_system = call->given.flag("hide_system");
   if (call->refuses_arguments()) return;
-  call->console.figures(false, [call, page, sort, with_internal](const FiguresPtr& figures) {
+  call->console.figures(false, [call, page, sort, with_internal, hides_system](const FiguresPtr& figures) {
     const Access& rights = call->rights();
     // The names come from the view, because the figures may be older than a topic.
     std::vector<ListedTopic> shown;
+    std::size_t system_total = 0;
     for (const auto& [name, topic] : call->broker.cluster(call->caller).topics()) {
       if (topic.phase != TopicPhase::live || (topic.internal && !with_internal)) continue;
       if (!page.finds(name) || !may_see_topic(rights, name)) continue;
+      const bool is_system = is_system_topic(name);
+      system_total += is_system ? 1 : 0;
+      if (is_system && hides_system) continue;
       const TopicFigures* sums = figures->topic(name);
       if (sums != nullptr && sums->id != topic.id) sums = nullptr;
       shown.push_back({{sums == nullptr ? 0 : -sort_key_of(*sums, sort), shown.size()}, &topic, sums});
@@ -139,9 +150,10 @@ void get_topics(const ApiCallPtr& call) {
       return topic_json(sums, *figures)
           .add({{"partitions", topic.partitions.size()},
                 {"groups", sums.groups},
+                {"queues", count_queues_of(topic.name, *figures, rights)},
                 {"compacted", topic.settings.compacts()}});
     });
-    json.add("groups_complete", figures->has_all_groups);
+    json.add({{"groups_complete", figures->has_all_groups}, {"system_total", system_total}});
     if (const Totals totals = totals_of(*figures); may_see_cluster(rights) && totals.fullest != nullptr) {
       const auto left = totals.until_full();
       json.add("disk", JsonText::object({{"free_bytes", totals.fullest->disk_free_bytes()},

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "broker/core/console/change_summary.h"
 #include "broker/core/tables/table_feed.h"
 #include "broker/service/records/offset_service.h"
 #include "protocol/base/words.h"
@@ -18,9 +19,9 @@ bool is_asked_for(const Change& change, const ChangeQuery& query, const std::str
     return false;
   const auto begins = [&](const std::string& prefix) { return change.subject.starts_with(prefix); };
   if (!query.prefixes.empty() && std::ranges::none_of(query.prefixes, begins)) return false;
-  return lower_find.empty() ||
-         lower_cased(change.subject + "\n" + change.text() + "\n" + change.by + "\n" + change.comment)
-                 .find(lower_find) != std::string::npos;
+  return lower_find.empty() || lower_cased(change.subject + "\n" + change.text() + "\n" + summary_of(change) + "\n" +
+                                           change.by + "\n" + change.comment)
+                                       .find(lower_find) != std::string::npos;
 }
 
 }  // namespace
@@ -87,8 +88,12 @@ ChangePage ChangeLog::page_of(const ChangeQuery& query) const {
   for (const Feed& feed : feeds_) {
     if (std::ranges::find(query.tables, feed.table) == query.tables.end()) continue;
     page.complete &= feed.is_current;
-    for (const Change& change : feed.changes)
-      if (is_asked_for(change, query, lower_find)) chosen.push_back(&change);
+    for (const Change& change : feed.changes) {
+      if (!is_asked_for(change, query, lower_find)) continue;
+      const bool is_system = is_system_change(change);
+      page.system_total += is_system ? 1 : 0;
+      if (!is_system || !query.hides_system) chosen.push_back(&change);
+    }
   }
   page.total = chosen.size();
   const std::size_t end = std::min(query.offset + query.limit, chosen.size());

@@ -79,7 +79,7 @@ function Details({ access, who }: { access: Access; who?: string }) {
       {access.complete && !access.subject_rules && (
         <section>
           <h2>{who === undefined ? "Users" : "User"}</h2>
-          {access.total === 0 ? <Empty command={"sluice auth user add " + word(who ?? "billing")}>There is no {(who ?? parameter("find")) && "such "}user.</Empty> : (
+          {access.total === 0 ? <Empty command={"sluice auth user create " + word(who ?? "billing")}>There is no {(who ?? parameter("find")) && "such "}user.</Empty> : (
             <Table label="Users" rows={access.items} keyOf={({ name }) => name} columns={[
               { name: "User", cell: ({ name, enabled }) => <><a href={href("access", { who: name })}>{visible(name)}</a> {!enabled && <Badge kind="warning">disabled</Badge>}</> },
               { name: "Roles", cell: ({ roles }) => visible(roles.join(", ") || "-") },

@@ -65,7 +65,7 @@ export function GatewayRoutePage(): VNode {
   const { data: set, error } = useGatewaySet(setName);
   const actions = <><a class="button" href={hrefInSet("gateways", setName)}>All routes</a><a class="button" href={accessLog(setName, { route: name })}>Access log</a></>;
   return (
-    <Page title={"Route " + name} command={`sluice gateway route show ${word(name)}${nameFlag(setName)}`} error={error} actions={actions}>
+    <Page title={"Route " + name} command={`sluice gateway route describe ${word(name)}${nameFlag(setName)}`} error={error} actions={actions}>
       {set && <RouteInSet set={set} name={name} />}
     </Page>
   );

@@ -9,8 +9,8 @@ import { Badge, Command, Empty, Healthy, Page, Tile } from "../parts/page";
 import { type Column, Filter, Table } from "../parts/table";
 import { href, parameter } from "../route";
 
-const FIRST_ROUTE = "sluice gateway route add orders /orders --service orders --public";
-const FIRST_WEBHOOK = "sluice gateway webhook add acme --topic orders --url https://acme.example/in";
+const FIRST_ROUTE = "sluice gateway route create orders /orders --service orders --public";
+const FIRST_WEBHOOK = "sluice gateway webhook create acme --topic orders --url https://acme.example/in";
 
 const isFound = ({ name, row }: Definition): boolean => `${name} ${row.value}`.toLowerCase().includes(parameter("find")?.toLowerCase() ?? "");
 

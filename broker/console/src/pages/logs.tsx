@@ -2,13 +2,14 @@
 import { useState } from "preact/hooks";
 import { word } from "../format";
 import { Choice, Field } from "../parts/dialog";
+import { PeriodFields, flagsOf, useFilterForm } from "../parts/filters";
 import { Command, Empty, Page } from "../parts/page";
 import { href, hrefWith, parameter, replaceRoute } from "../route";
 import { useInquiry } from "../telemetry/inquiry";
 import { LEVELS } from "../telemetry/log_line";
 import { LogLines } from "../telemetry/log_lines";
 import { type FoundLines, LOG_FILTERS, type LogFilter, LogSearch, MOST_LINES, servicesIn } from "../telemetry/log_search";
-import { Check, Gaps, type Hues, Older, Service, flagsOf, huesOf, useFilterForm } from "../telemetry/parts";
+import { Check, Gaps, type Hues, Older, Service, huesOf } from "../telemetry/parts";
 
 const MOST_OFFERED_SERVICES = 24;
 
@@ -64,8 +65,7 @@ export function LogsPage() {
         <Field label="Text" hint="in a line or its attributes" {...bind("grep")} />
         <Field label="Services" hint="all" {...bind("service")} />
         <Choice label="Least level" options={[["", "any"], ...LEVELS.map((level) => [level])]} {...bindAtOnce("level")} />
-        <Field label="Since" hint="2h, or a time" {...bind("since")} />
-        <Field label="Until" hint="now" {...bind("until")} />
+        <PeriodFields bind={bind} />
         <div class="actions">
           <Check label="Ignore case" {...bindAtOnce("ignore_case")} />
           <button class="primary">Search</button>

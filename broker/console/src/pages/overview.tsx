@@ -12,13 +12,13 @@ function Tiles({ totals }: { totals: Totals }) {
   const { disk } = totals;
   return (
     <div class="tiles">
-      <Tile label={totals.has_gaps ? "In, at most" : "In"} link={href("topics", { sort: "rate" })} note={size(totals.bytes_in_per_second) + "/s" + (totals.topics_with_unknown_rate ? `, ${count(totals.topics_with_unknown_rate, "topic")} unknown` : "")} unit="records/s">{decimal(totals.records_in_per_second)}</Tile>
+      <Tile label={totals.has_gaps ? "In, at most" : "In"} link={href("topics", { sort: "rate", system: true })} note={size(totals.bytes_in_per_second) + "/s" + (totals.topics_with_unknown_rate ? `, ${count(totals.topics_with_unknown_rate, "topic")} unknown` : "")} unit="records/s">{decimal(totals.records_in_per_second)}</Tile>
       <Tile label="Out">{size(totals.bytes_out_per_second)}/s</Tile>
       <Tile label="Lag" link={href("groups", { sort: "lag" })} note={totals.lag === null ? "groups are not served" : count(totals.groups, "group") + (totals.groups_with_unknown_lag ? `, ${number(totals.groups_with_unknown_lag)} with unknown lag` : "")} unit={totals.lag === null ? undefined : totals.lag === 1 ? "record" : "records"}>
         {totals.lag === null ? "unknown" : number(totals.lag)}
       </Tile>
       <Tile label="Durable write, p99">{totals.write_p99_ms === null ? "no writes" : decimal(totals.write_p99_ms) + " ms"}</Tile>
-      <Tile label="Disk" link={href("topics", { sort: "size" })} note={disk ? size(disk.free_bytes) + " free" : undefined} unit={disk ? "used" : undefined}>
+      <Tile label="Disk" link={href("topics", { sort: "size", system: true })} note={disk ? size(disk.free_bytes) + " free" : undefined} unit={disk ? "used" : undefined}>
         {disk ? number(100 - (100 * disk.free_bytes) / disk.total_bytes) + " %" : "?"}
       </Tile>
       <Tile label="Nodes" link={href("nodes")} unit="up">{totals.nodes - totals.missing.length} of {totals.nodes}</Tile>

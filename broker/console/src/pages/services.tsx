@@ -38,7 +38,7 @@ export function ServicesPage() {
               { name: "Instances that are up", cell: (service) => (isUnregistered(service) ? <span class="quiet">serves, but has not registered</span> : upOf(service)) },
               { name: "Their versions", cell: versionsOf },
               { name: "Not up", cell: notUpOf },
-              { name: "Split", cell: (service) => <>{splitOf(service)}{service.rollout && <span class="quiet"> (rollout)</span>}</> },
+              { name: "Traffic split", cell: (service) => <>{splitOf(service)}{service.rollout && <span class="quiet"> (rollout)</span>}</> },
             ]} />
           )}
           <Pager total={services.total} />
@@ -67,7 +67,7 @@ export function ServicePage() {
   const links = [["logs", "Its logs"], ["traces", "Its traces"], ["config", "Its configuration"]];
   const actions = <><Filter label="Filter by id or host" />{links.map(([page, label]) => <a class="button" href={href(page, { service: name })}>{label}</a>)}</>;
   return (
-    <Page title={"Service " + name} command={"sluice service show " + word(name)} error={error} actions={actions}>
+    <Page title={"Service " + name} command={"sluice service describe " + word(name)} error={error} actions={actions}>
       {service && (
         <>
           <div class="tiles">
@@ -79,7 +79,7 @@ export function ServicePage() {
             )}
             {!isUnregistered(service) && <Tile label="Up" note={NOT_UP.some((state) => service[state]) ? notUpOf(service) : undefined}>{number(service.up)}</Tile>}
             {!isUnregistered(service) && <Tile label="Versions that are up">{versionsOf(service)}</Tile>}
-            {service.split.length > 0 && <Tile label="Split">{splitOf(service)}</Tile>}
+            {service.split.length > 0 && <Tile label="Traffic split">{splitOf(service)}</Tile>}
             {service.rollout && <Tile label="Rollout">{visible(service.rollout.version)} at {number(service.rollout.percent)} %</Tile>}
           </div>
           {service.up === 0 && !isUnregistered(service) && <Notice kind="problem">No instance is up, so calls to this service fail.</Notice>}

@@ -6,7 +6,8 @@ import { ChangeDialog, type Closes, Opens } from "../parts/change";
 import { ChangeList, author, useChanges } from "../parts/change_list";
 import { Choice, Field } from "../parts/dialog";
 import { Empty, Failure, Notice, Page } from "../parts/page";
-import { Filter, Pager, Table, listParameters } from "../parts/table";
+import { SystemToggle, hidesSystem } from "../parts/system";
+import { Filter, Pager, Table, WholeName, listParameters } from "../parts/table";
 import { Preview } from "../parts/value";
 import { usePoll } from "../poll";
 import { href, hrefWith, parameter, replaceRoute } from "../route";
@@ -59,8 +60,8 @@ function RefusedBy({ row }: { row: Refusals }) {
 export function SettingsPage() {
   const service = parameter("service");
   const profile = parameter("profile");
-  const { data: settings, error } = usePoll<Settings>("settings", { service, profile, ...listParameters() });
-  const history = useChanges({ service, profile, find: parameter("find"), limit: 20 }).data;
+  const { data: settings, error } = usePoll<Settings>("settings", { service, profile, hide_system: hidesSystem(), ...listParameters() });
+  const history = useChanges({ service, profile, find: parameter("find"), hide_system: hidesSystem(), limit: 20 }).data;
   const changes = history?.items.filter((change) => change.kind === "setting") ?? [];
   const [edited, setEdited] = useState<Settings["items"][0]>();
   const flags = (service ? " --service " + word(service) : "") + (profile ? " --profile " + word(profile) : "");
@@ -77,19 +78,20 @@ export function SettingsPage() {
               onChange={(name) => (location.hash = href("config", { service: name || null, profile }))} />
             {service && <Field label="Profile" hint="the environment" value={profile ?? ""} onChange={(name) => replaceRoute(hrefWith({ profile: name || null }))} />}
           </div>
-          {settings.total === 0 && (parameter("find") ? <Empty>No key has such a name.</Empty> : <Empty command={`sluice config set db.pool=16${flags || " --service orders"}`}>There are no keys that you may see.</Empty>)}
+          {settings.total === 0 && (parameter("find") ? <Empty>No key has such a name.</Empty> : <Empty command={`sluice config set db.pool=16${flags || " --service orders"}`}>{settings.system_total > 0 ? "There are only system keys." : "There are no keys that you may see."}</Empty>)}
           {settings.total > 0 && (
             <Table label="Configuration" rows={settings.items} action={change} keyOf={(row) => row.name} columns={[
-              { name: service ? "Name" : "Key", cell: (row) => visible(row.name, 300) },
+              { name: service ? "Name" : "Key", cell: (row) => <WholeName name={row.name} /> },
               { name: "Value", cell: (row) => <><SettingValue row={row} /><RefusedBy row={row} /></> },
               ...(!service ? [] : [{
                 name: "From",
-                cell: (row: Settings["items"][0]) => <>{visible(row.key, 300)}{row.overrides.map((other) => <div class="quiet">overrides {visible(other.key, 300)}: <SettingValue row={other} /></div>)}</>,
+                cell: (row: Settings["items"][0]) => <><WholeName name={row.key} />{row.overrides.map((other) => <div class="quiet">overrides <WholeName name={other.key} />: <SettingValue row={other} /></div>)}</>,
               }]),
               { name: "Changed", cell: (row) => <span class="quiet">{moment(row.changed_ms)} by {author(row)} {row.comment && <q>{visible(row.comment, 300)}</q>}</span> },
             ]} />
           )}
           <Pager total={settings.total} />
+          <SystemToggle total={settings.system_total} thing="key" purpose="System keys hold routes, webhooks and the lists of sluice apply." />
           {history?.denied.includes("_config") && (
             <Notice kind="note" label="Hidden">
               You see only the keys that you may read; a service may get more. History and Undo need Read on the topic _config, which has the configuration of all services.

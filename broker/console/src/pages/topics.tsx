@@ -4,7 +4,8 @@ import { ago, count, decimal, duration, localText, number, size } from "../forma
 import { ChangeDialog, type Closes, Opens } from "../parts/change";
 import { Field } from "../parts/dialog";
 import { Badge, Empty, Page, Tile } from "../parts/page";
-import { Filter, Pager, Table, listParameters } from "../parts/table";
+import { SystemToggle, hidesSystem } from "../parts/system";
+import { Filter, Pager, Table, WholeName, listParameters } from "../parts/table";
 import { usePoll } from "../poll";
 import { href, parameter } from "../route";
 import type { Topics } from "../types";
@@ -37,7 +38,7 @@ function Tiles({ total, disk }: { total: number; disk: NonNullable<Topics["disk"
 
 export function TopicsPage() {
   const sort = parameter("sort") ?? "name";
-  const { data: topics, error } = usePoll<Topics>("topics", { ...listParameters(), sort });
+  const { data: topics, error } = usePoll<Topics>("topics", { ...listParameters(), sort, hide_system: hidesSystem() });
   const command = "sluice topic list" + (["size", "records", "age"].includes(sort) ? " --sort " + sort : "");
   const atLeast = topics?.groups_complete ? "" : "at least ";
   const actions = <><Filter label="Filter by name" /><Opens label="Create a topic">{(close) => <CreateTopic onClose={close} />}</Opens></>;
@@ -46,10 +47,10 @@ export function TopicsPage() {
       {topics && (
         <>
           {topics.disk && <Tiles total={topics.total} disk={topics.disk} />}
-          {topics.total === 0 && (parameter("find") ? <Empty>No topic has such a name.</Empty> : <Empty command="sluice topic create orders --partitions 3">There are no topics that you may see.</Empty>)}
+          {topics.total === 0 && (parameter("find") ? <Empty>No topic has such a name.</Empty> : <Empty command="sluice topic create orders --partitions 3">{topics.system_total > 0 ? "There are only system topics." : "There are no topics that you may see."}</Empty>)}
           {topics.total > 0 && (
             <Table label="Topics" rows={topics.items} keyOf={(topic) => topic.name} sorted={sort} columns={[
-              { name: "Topic", sort: "name", cell: ({ name, damaged, storage }) => <><a href={href("topic", { name })}>{name}</a> {storage === "memory" && <Badge kind="note">memory</Badge>}{damaged && <Badge kind="problem">damaged</Badge>}</> },
+              { name: "Topic", sort: "name", cell: ({ name, damaged, storage }) => <><a href={href("topic", { name })}><WholeName name={name} /></a> {storage === "memory" && <Badge kind="note">memory</Badge>}{damaged && <Badge kind="problem">damaged</Badge>}</> },
               { name: "Records", sort: "records", figure: true, cell: (topic) => (topic.compacted || topic.has_gaps ? "at most " : "") + number(topic.records) },
               { name: "Size", sort: "size", figure: true, cell: (topic) => size(topic.bytes) },
               { name: "Growth a day", sort: "growth", figure: true, cell: (topic) => size(topic.growth_bytes_per_day) },
@@ -57,9 +58,11 @@ export function TopicsPage() {
               { name: "Newest record", sort: "age", figure: true, cell: (topic) => ago(topic.newest_ms) },
               { name: "Partitions", figure: true, cell: (topic) => number(topic.partitions) },
               { name: "Groups", figure: true, cell: ({ name, groups }) => <a href={href("topic", { name, tab: "activity" })} aria-label={`${atLeast}${count(groups, "group")} and the clients of ${name}`}>{atLeast}{number(groups)}</a> },
+              { name: "Queues", figure: true, cell: ({ name, queues }) => <a href={href("topic", { name, tab: "activity" })} aria-label={`${count(queues, "queue")} of ${name}`}>{number(queues)}</a> },
             ]} />
           )}
           <Pager total={topics.total} />
+          <SystemToggle total={topics.system_total} thing="topic" purpose="System topics hold buckets, logs, traces and the data of gateways." />
         </>
       )}
     </Page>

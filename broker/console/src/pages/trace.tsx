@@ -1,11 +1,12 @@
 // One trace: where its records are, its waterfall, and the details of a span.
 import { useMemo, useState } from "preact/hooks";
 import { count, moment, visible, word } from "../format";
+import { flagsOf } from "../parts/filters";
 import { Badge, Copy, Empty, Page } from "../parts/page";
 import { href, parameter } from "../route";
 import { RecordFates } from "../telemetry/fates";
 import { useInquiry } from "../telemetry/inquiry";
-import { Gaps, flagsOf } from "../telemetry/parts";
+import { Gaps } from "../telemetry/parts";
 import { spanTime } from "../telemetry/period";
 import { msOf } from "../telemetry/span";
 import { extentOf } from "../telemetry/timeline";

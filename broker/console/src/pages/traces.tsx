@@ -2,11 +2,12 @@
 import { useState } from "preact/hooks";
 import { count, moment, number, visible } from "../format";
 import { Field } from "../parts/dialog";
+import { PeriodFields, flagsOf, useFilterForm } from "../parts/filters";
 import { Badge, Command, Empty, Meter, Page } from "../parts/page";
 import { Table } from "../parts/table";
 import { href } from "../route";
 import { useInquiry } from "../telemetry/inquiry";
-import { Check, Gaps, Older, Service, flagsOf, huesOf, useFilterForm } from "../telemetry/parts";
+import { Check, Gaps, Older, Service, huesOf } from "../telemetry/parts";
 import { spanTime } from "../telemetry/period";
 import { msOf } from "../telemetry/span";
 import { MOST_TRACES, type Summary, TRACE_FILTERS, type TraceList, listTraces } from "../telemetry/trace_list";
@@ -72,8 +73,7 @@ export function TracesPage() {
         <Field label="Service" hint="any" {...bind("service")} />
         <Field label="Version" hint="any" {...bind("version")} />
         <Field label="Slower than" hint="as in 500ms" {...bind("slower")} />
-        <Field label="Since" hint="1h" {...bind("since")} />
-        <Field label="Until" hint="now" {...bind("until")} />
+        <PeriodFields bind={bind} usualSince="1h" />
         <div class="actions">
           <Check label="Only errors" {...bindAtOnce("errors")} />
           <button class="primary">Search</button>

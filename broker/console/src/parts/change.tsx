@@ -1,9 +1,10 @@
 // The dialog of every change: it shows the broker's plan first, and then asks for exactly that plan.
 import type { ComponentChildren } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import { ApiError, post } from "../api";
-import { localText, timeOfField, visible } from "../format";
+import { localText, visible } from "../format";
 import { ownChanges } from "../poll";
+import { parseTime, tryParsing } from "../times";
 import type { Plan } from "../types";
 import { Choice, Dialog, Field } from "./dialog";
 import { Command, Failure, Notice } from "./page";
@@ -80,16 +81,19 @@ export function ChangeDialog({ title, call, body, action, name, withComment, the
 export function useTarget(label: string, withStart: boolean, firstOffset?: number): [ComponentChildren, object | undefined] {
   const [kind, setKind] = useState(firstOffset === undefined ? "time" : "offset");
   const [time, setTime] = useState(localText(Date.now() - 3_600_000).slice(0, 19));
+  // A duration counts from the moment at which it was typed, so that the plan stays the same.
+  const { value: timeMs, error } = useMemo(() => tryParsing(() => parseTime("Time", time.trim())), [time]);
   const [offset, setOffset] = useState(String(firstOffset ?? ""));
   const kinds = [["time", "a time"], ...(withStart ? [["start", "the start"]] : []), ["end", "the end"], ["offset", "an offset"]];
   const fields = (
     <>
       <Choice label={label} value={kind} options={kinds} onChange={setKind} />
-      {kind === "time" && <Field label="Time" kind="time" value={time} onChange={setTime} />}
+      {kind === "time" && <Field label="Time" hint="2h, or a time" value={time} onChange={setTime} />}
+      {kind === "time" && <Failure error={error} />}
       {kind === "offset" && <Field label="Offset" kind="number" value={offset} onChange={setOffset} />}
     </>
   );
-  if (kind === "time") return [fields, timeOfField(time) ? { time: timeOfField(time) } : undefined];
+  if (kind === "time") return [fields, timeMs === undefined ? undefined : { time: timeMs }];
   return [fields, kind !== "offset" ? { to: kind } : offset ? { offset } : undefined];
 }
 

@@ -8,12 +8,12 @@ import type { Change, List } from "../types";
 import { ChangeDialog } from "./change";
 import { Table } from "./table";
 
-export type Changes = List<Change> & { complete: boolean; denied: string[] };
+export type Changes = List<Change> & { complete: boolean; denied: string[]; system_total: number };
 
 /** Asks again when the broker's revision moves. New versions of services don't move it. */
-export function useChanges(parameters: Parameters): Polled<Changes> {
+export function useChanges(parameters: Parameters, when = true): Polled<Changes> {
   const [isComplete, setComplete] = useState(true);
-  const polled = usePoll<Changes>("changes", parameters, { everyMs: isComplete ? 30_000 : 2_000, again: revision.value + isComplete, when: revision.value !== "" });
+  const polled = usePoll<Changes>("changes", { hide_system: true, ...parameters }, { everyMs: isComplete ? 30_000 : 2_000, again: revision.value + isComplete, when: when && revision.value !== "" });
   if (polled.data && polled.data.complete !== isComplete) setComplete(polled.data.complete);
   return polled;
 }
@@ -25,14 +25,14 @@ export function ChangeList({ changes }: { changes: Change[] }) {
   const [undone, setUndone] = useState<Change>();
   const undo = (change: Change) =>
     change.kind === "setting" && change.knows_before && (
-      <button class="link" aria-label={"Undo " + visible(change.text, 100)} onClick={() => setUndone(change)}>Undo…</button>
+      <button class="link" aria-label={"Undo " + visible(change.summary, 100)} onClick={() => setUndone(change)}>Undo…</button>
     );
   return (
     <>
-      <Table label="Changes" rows={changes} action={undo} keyOf={(change) => `${change.kind} ${change.revision} ${change.subject} ${change.text}`} columns={[
+      <Table label="Changes" rows={changes} action={undo} keyOf={(change) => `${change.kind} ${change.revision} ${change.subject} ${change.summary}`} columns={[
         { name: "Time", cell: (change) => <span class="whole">{moment(change.time_ms)}</span> },
         { name: "Who", cell: (change) => <>{author(change)} {change.by && <span class="quiet">{change.from}</span>}</> },
-        { name: "Change", cell: (change) => <>{visible(change.text)} {change.comment && <q>{visible(change.comment)}</q>}</> },
+        { name: "Change", cell: (change) => <>{visible(change.summary)} {change.comment && <q>{visible(change.comment)}</q>}</> },
       ]} />
       {undone && (
         <ChangeDialog title="Undo a change" call="settings/rollback" body={{ revision: undone.revision, key: undone.subject }} action="Undo" withComment onClose={() => setUndone(undefined)} />

@@ -27,7 +27,7 @@ interface FieldProps {
   label: string;
   value: string;
   onChange: (value: string) => void;
-  kind?: "text" | "lines" | "time" | "number" | "password";
+  kind?: "text" | "lines" | "number" | "password";
   hint?: string;
 }
 
@@ -38,7 +38,6 @@ export function Field({ label, value, onChange, kind = "text", hint }: FieldProp
     <label class={"field " + kind}>
       <span>{label}</span>
       {kind === "lines" ? <textarea rows={4} {...shared} />
-        : kind === "time" ? <input type="datetime-local" step={1} {...shared} />
         : kind === "number" ? <input type="number" min={0} {...shared} />
         : kind === "password" ? <input type="password" {...shared} />
         : <input type="text" autocomplete="off" {...shared} />}

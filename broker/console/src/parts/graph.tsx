@@ -65,7 +65,7 @@ export function Graphs({ of, figures, timeMs, related = {} }: { of: string; figu
       </div>
       {changes.length > 0 && (
         <ul class="marks" aria-label="Marked changes">
-          {changes.slice(0, MOST_NAMED_MARKS).map((change) => <li>{moment(change.time_ms)} {visible(change.text, 200)}</li>)}
+          {changes.slice(0, MOST_NAMED_MARKS).map((change) => <li>{moment(change.time_ms)} {visible(change.summary, 200)}</li>)}
           {changes.length > MOST_NAMED_MARKS && <li>{count(changes.length - MOST_NAMED_MARKS, "earlier change")}</li>}
         </ul>
       )}

@@ -47,7 +47,7 @@ const kindOf = ({ grade }: Problem) => (grade === "error" ? "problem" : grade ==
 function linkOf({ page, subject }: Problem): [address: string, label: string] {
   if (page === "group") return [href(page, { id: subject }), "Why?"];
   if (page === "queue") return [href(page, { name: subject }), "Show the queue"];
-  if (page === "topics") return [href(page, { sort: "size" }), "Topics by size"];
+  if (page === "topics") return [href(page, { sort: "size", system: true }), "Topics by size"];
   return [href(page, { who: (page === "access" && subject) || null }), "Show " + page];
 }
 

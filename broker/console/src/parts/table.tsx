@@ -1,7 +1,7 @@
 // Tables, which become cards on a narrow screen, and the controls of long lists.
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { number } from "../format";
+import { number, visible } from "../format";
 import { type Parameters, hrefWith, parameter, replaceRoute } from "../route";
 
 const PAGE_ROWS = 50;
@@ -56,6 +56,9 @@ export function Table<Row>({ label, columns, rows, keyOf, sorted, action, most =
     </>
   );
 }
+
+/** The name of a key or a topic. A long one breaks between its words. */
+export const WholeName = ({ name }: { name: string }) => <span class="whole-name">{visible(name, 300).match(/[^/.,_]+[/.,_]*|[/.,_]+/g)?.map((part) => <>{part}<wbr /></>)}</span>;
 
 /** The parameters of a list, from the address. */
 export const listParameters = (): Parameters => ({ find: parameter("find"), offset: parameter("offset") });

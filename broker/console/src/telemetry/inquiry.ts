@@ -6,8 +6,6 @@ import { type Parameters, withQuery } from "../route";
 
 const RETRY_AFTER_MS = 2_000;
 
-export const wrongInput = (message: string): ApiError => new ApiError(400, "invalid_argument", message);
-
 export class Inquiry {
   isOver = false;
   /** The broker counts each denial, so a denied call is not repeated. */

@@ -2,13 +2,14 @@
 //
 // A live view for each service would take all of the browser's six connections. So following asks for the list of topics,
 // and searches those that have grown, back to their last known record.
-import { ApiError } from "../api";
+import { ApiError, wrongInput } from "../api";
 import { count } from "../format";
+import { MINUTE_MS, type Period, parsePeriod } from "../times";
 import type { Me, StoredRecord, Topic, TopicSums, Topics } from "../types";
-import { type Inquiry, wrongInput } from "./inquiry";
+import { type Inquiry } from "./inquiry";
 import { LEVELS, type Line, type LineFilter, SEVERITIES, byArrival, linesOf, newestFirst, parsePlace, placeText } from "./log_line";
 import { LOG_TOPICS, SPAN_DIGITS, TRACE_DIGITS, recordId, serviceLabel, wholeId, withoutHash } from "./names";
-import { MINUTE_MS, type Period, leftOut, orLastHour, parseCount, parsePeriod, reachText } from "./period";
+import { leftOut, orLastHour, parseCount, reachText } from "./period";
 import { BackReader, Effort, SPENT, allOf, retentionGap, valueHas } from "./reading";
 import { findTraceIfAllowed, parseTraceId } from "./trace_search";
 

@@ -1,8 +1,7 @@
-// The parts that the pages of logs and traces share: filters in the address, notes, attributes and links.
-import { useEffect, useState } from "preact/hooks";
-import { count, number, sentence, visible, visibleLines, word } from "../format";
+// The parts that the pages of logs and traces share: notes, attributes and links.
+import { count, number, sentence, visible, visibleLines } from "../format";
 import { Notice } from "../parts/page";
-import { type Parameters, href, hrefWith, parameter } from "../route";
+import { href, hrefWith, parameter } from "../route";
 import { splitRecordId } from "./names";
 import type { Attribute } from "./otlp";
 import { timeInLink } from "./period";
@@ -12,46 +11,9 @@ const MOST_ATTRIBUTES = 128;
 const MOST_GAPS = 20;
 const MOST_ATTRIBUTE_CHARACTERS = 65_536;
 
-type Filter<Name extends string> = Partial<Record<Name, string>>;
-
-interface FilterForm<Name extends string> {
-  /** What the address asks for. */
-  asked: Filter<Name>;
-  /** It changes with `asked`, and whenever the form is sent again. */
-  question: string;
-  bind: (name: Name) => { value: string; onChange: (value: string) => void };
-  /** The same for a field that takes effect at once. */
-  bindAtOnce: FilterForm<Name>["bind"];
-  onSubmit: (event: Event) => void;
-}
-
-export function useFilterForm<Name extends string>(names: readonly Name[]): FilterForm<Name> {
-  const filterOf = (valueOf: (name: Name) => string | undefined) => Object.fromEntries(names.map((name) => [name, (name === "grep" ? valueOf(name) : valueOf(name)?.trim()) || undefined])) as Filter<Name>;
-  const asked = filterOf(parameter);
-  const address = JSON.stringify(asked);
-  const [fields, setFields] = useState(asked);
-  const [repeats, setRepeats] = useState(0);
-  useEffect(() => setFields(asked), [address]);
-  const ask = (typed: Filter<Name>): void => {
-    const wanted = filterOf((name) => typed[name]);
-    JSON.stringify(wanted) === address ? setRepeats(repeats + 1) : (location.hash = hrefWith(wanted));
-  };
-  return {
-    asked,
-    question: address + repeats,
-    bind: (name) => ({ value: fields[name] ?? "", onChange: (value) => setFields((last) => ({ ...last, [name]: value })) }),
-    bindAtOnce: (name) => ({ value: fields[name] ?? "", onChange: (value) => ask({ ...fields, [name]: value }) }),
-    onSubmit: (event) => (event.preventDefault(), ask(fields)),
-  };
-}
-
 export function Check({ label, value, onChange }: { label: string; value: string; onChange: (value: string) => void }) {
   return <label><input type="checkbox" checked={value === "true"} onChange={(event) => onChange(event.currentTarget.checked ? "true" : "")} /> {label}</label>;
 }
-
-/** The flags of a command, each behind a space. */
-export const flagsOf = (flags: Parameters): string =>
-  Object.entries(flags).map(([name, value]) => (!value ? "" : value === true ? ` --${name}` : ` --${name}${String(value).startsWith("-") ? "=" : " "}${word(String(value))}`)).join("");
 
 /** The ways beyond a limit: a longer list, and the next one. */
 export function Older({ things, shown, most, cutMs, before }: { things: string; shown: number; most: number; cutMs?: number; before?: string }) {

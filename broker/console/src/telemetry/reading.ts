@@ -3,9 +3,9 @@ import { ApiError } from "../api";
 import { moment } from "../format";
 import { type Parameters, withQuery } from "../route";
 import { placeOf } from "../search";
+import type { Period } from "../times";
 import type { SearchStep, StoredRecord, Topic } from "../types";
 import type { Inquiry } from "./inquiry";
-import type { Period } from "./period";
 
 const MOST_FETCHED_BYTES = 64 * 2 ** 20;
 const MOST_SEARCHED_BYTES = 32 * 2 ** 30;

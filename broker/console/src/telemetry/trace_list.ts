@@ -1,10 +1,12 @@
 // Lists the newest traces that pass a filter. The broker chooses the records by their headers.
+import { wrongInput } from "../api";
 import { count } from "../format";
+import { MINUTE_MS, type Period, parseDuration, parsePeriod } from "../times";
 import type { StoredRecord, Topic } from "../types";
-import { type Inquiry, wrongInput } from "./inquiry";
+import { type Inquiry } from "./inquiry";
 import { SPAN_TOPIC, TRACE_DIGITS, compare, headerOf, serviceLabel, wholeId, withoutHash } from "./names";
 import { readItems } from "./otlp";
-import { MINUTE_MS, type Period, leftOut, orLastHour, parseCount, parseDuration, parsePeriod, reachText } from "./period";
+import { leftOut, orLastHour, parseCount, reachText } from "./period";
 import { BackReader, Effort, SPENT, allOf, retentionGap, valueHas } from "./reading";
 import { type Span, readSpans } from "./span";
 import { readTraces, spanTopic } from "./trace_search";

@@ -1,11 +1,12 @@
 // Finds the spans of traces. The key of a record is its trace's id, so a trace lies in one partition of `otlp_spans`, unless
 // the topic has grown.
-import { ApiError } from "../api";
+import { ApiError, wrongInput } from "../api";
 import { number } from "../format";
+import { MINUTE_MS, type Period } from "../times";
 import type { StoredRecord, Topic } from "../types";
-import { type Inquiry, wrongInput } from "./inquiry";
+import { type Inquiry } from "./inquiry";
 import { SPAN_TOPIC, TRACE_DIGITS, compare, headerOf, partitionOfTrace, typedTraceId, wholeId } from "./names";
-import { MINUTE_MS, type Period, leftOut } from "./period";
+import { leftOut } from "./period";
 import { BackReader, Effort, SPENT, retentionGap } from "./reading";
 import { MOST_LINKS, type Span, msOf, readSpans, tookMs } from "./span";
 import { grouped } from "./trace_tree";

@@ -1,9 +1,9 @@
 // Keeps one trace up to date while its page is open: its rows, and the stories of its records.
-import { ApiError } from "../api";
+import { ApiError, wrongInput } from "../api";
+import { MINUTE_MS } from "../times";
 import type { StoredRecord, Topic } from "../types";
-import { type Inquiry, wrongInput } from "./inquiry";
+import { type Inquiry } from "./inquiry";
 import { type Place, contextOf, recordId, splitRecordId } from "./names";
-import { MINUTE_MS } from "./period";
 import { lookAtRecord } from "./record_search";
 import { RecordInquiry, type Stories } from "./record_stories";
 import { type FoundTrace, findTrace, findTraceIfAllowed, parseTraceId } from "./trace_search";
