@@ -1,4 +1,4 @@
-"""Writes the results of access_trial.py into results.md, and its settings into docs/develop/kafka-clients.md.
+"""Writes the results of access_trial.py into results.md, and its settings into docs/reference/kafka-logins.md.
 
 A generated block stands between `<!-- NAME -->` and `<!-- end NAME -->`. A table keeps the rows of clients that did not
 run. The settings come from the code that the trial runs, so the page cannot show others.
@@ -12,7 +12,7 @@ from access_trial import MISTAKES
 from builds import HERE
 
 REPORT = HERE / "results.md"
-SETTINGS = HERE.parent.parent / "docs/develop/kafka-clients.md"
+SETTINGS = HERE.parent.parent / "docs/reference/kafka-logins.md"
 SOURCES = {"franz-go": ("go", "go/access/franz/main.go", ""), "Sarama": ("go", "go/access/sarama/main.go", ""),
            "kafka-go": ("go", "go/access/segmentio/main.go", ""),
            "oauth_cb": ("python", "python/access.py", " of confluent-debian"),

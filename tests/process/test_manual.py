@@ -10,6 +10,7 @@ import subprocess
 import sys
 import urllib.request
 
+from broker import wait_until
 from cli import LIMIT_S, CliTest, binary
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -25,7 +26,7 @@ def programs():
     return pathlib.Path(binary()).parent
 
 
-class Commands(CliTest):
+class TypingTest(CliTest):
     def setUp(self):
         super().setUp()
         (self.scratch / "build").mkdir()
@@ -53,6 +54,8 @@ class Commands(CliTest):
     def type_block(self, block):
         return "".join(self.type_line(line) for line in block.splitlines())
 
+
+class Commands(TypingTest):
     def test_the_readme(self):
         for line in blocks("README.md", "sh")[0].splitlines():  # these commands have built this test
             self.assertIn(f"\n{line.partition('#')[0].strip()} ", (ROOT / "dev").read_text())
@@ -101,6 +104,59 @@ class Commands(CliTest):
             self.node.start()
         groups = self.ok("group", "list", "--output", "json").json()
         self.assertEqual({group["group"]: group["lag"] for group in groups}, {"billing": 0, "shipping": 0})
+
+
+class ShortManual(TypingTest):
+    BROKER = {"settings": {"metrics.listen": "127.0.0.1:0"}}
+
+    def setUp(self):
+        super().setUp()
+        self.type_line("PATH=build/release:$PATH")
+
+    def leave_shipping_one_record_behind(self):
+        self.ok("produce", "orders.placed", "--create", given=b"2 apples\n1 pear\n")
+        self.ok("consume", "orders.placed", "--group", "shipping", "--count", "1")
+
+    def test_kafka_clients(self):
+        """tests/interop/java/manual.py runs the program in Java."""
+        page = "docs/develop/kafka-clients.md"
+        [program] = blocks(page, "python")
+        (self.scratch / "payments.py").write_text(program.replace("127.0.0.1:9092", self.node.address))
+        self.type_line(f"{sys.executable} payments.py {re.search('# prints .*', program)[0]}")
+        self.assertEqual(self.type_line("sluice consume payments --group billing"), "")
+        self.type_line(f"SLUICE_BROKER={self.node.data}")
+        self.assertIn("sasl.jaas.config=", self.type_block(blocks(page, "sh")[0]))
+
+    def test_authentication(self):
+        """tests/install/first_hour also types the lines that need the package."""
+        self.type_line(f"SLUICE_BROKER={self.node.data}")
+        text = "".join(blocks("docs/operate/access.md", "sh") + blocks("docs/reference/access.md", "sh"))
+        commands = re.findall(r"(?m)^(?:sudo )?(sluice .*)", text.replace("/var/lib/sluice", str(self.node.data)))
+        self.assertEqual("".join(map(self.type_line, commands)).count("sluice://billing:slu_"), 2)
+
+    def test_monitoring(self):
+        page = "docs/operate/monitoring.md"
+        self.leave_shipping_one_record_behind()
+        command, *shown = blocks(page, "console")[0].replace("...\n", "").splitlines()
+        wait_until(lambda: set(shown) <= set(self.type_line(command.removeprefix("$ ")).splitlines()), "the status is that of the page")
+        self.type_block("".join(blocks(page, "sh")).replace("127.0.0.1:4151", self.node.metrics_address))
+        conditions = re.findall(r"(?m)^\| `.*?(sluice_\w+)", (ROOT / page).read_text())
+        self.assertTrue(conditions)
+        self.assertLessEqual(set(conditions), {metric.name for metric in reference.metrics()})
+
+    def test_backup_and_restore(self):
+        def local(text):
+            return re.sub(r"\d+ B", "SIZE", text.replace("/backup/", ""))
+        page = "docs/operate/backup.md"
+        backup, restore = map(local, blocks(page, "sh")[:2])
+        self.leave_shipping_one_record_behind()
+        self.assertIn(local(blocks(page, "text")[0]), local(self.type_block(backup)))
+        self.ok("topic", "delete", "orders.placed", "--yes")
+        self.type_block(restore)
+        self.assertEqual(self.type_line("sluice consume orders.placed --group shipping"), "1 pear\n")
+        for bucket in ("scans", "oci"):
+            self.ok("bucket", "create", bucket)
+        self.type_block(local(blocks("docs/reference/backup.md", "sh")[0]))
 
 
 class Reference(CliTest):

@@ -44,7 +44,7 @@ def exists(named, texts):
 
 
 def unlisted_pages(texts):
-    listed = {f"docs/{link}" for line in prose(texts[INDEX]) if line.startswith("|") for link in LINK.findall(line)}
+    listed = {f"docs/{link}" for line in prose(texts[INDEX]) if re.match(r"\||\d+\. ", line) for link in LINK.findall(line)}
     return [path for path in texts if PAGE.fullmatch(path) and path not in listed | {INDEX}]
 
 
