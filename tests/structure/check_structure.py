@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Fails on an include that looks up, and on a link in a Markdown file without a target.
+"""Fails on an include that looks up, on a link in a Markdown file without a target, and on a short manual that is too long.
 
 A folder may include the folders above it in ORDER. Folders in one line must not include each other. Listeners may use
 the broker only through broker/api. Only broker/raft may include <raft.h>, and only protocol/transport/net may include Asio. The
@@ -12,6 +12,7 @@ import re
 import subprocess
 import sys
 
+from budgets import check_budgets
 from links import check_links
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
@@ -142,7 +143,7 @@ def check_shared_rules(paths: list[str]) -> list[str]:
 
 
 def main():
-    problems = [p for path in sources() for p in check_includes(path)] + check_shared_rules(sources()) + check_links(ROOT)
+    problems = [p for path in sources() for p in check_includes(path)] + check_shared_rules(sources()) + check_links(ROOT) + check_budgets(ROOT)
     for problem in problems:
         print(problem, file=sys.stderr)
     print(f"structure: {len(sources())} files, {len(problems)} problems")
