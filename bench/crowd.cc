@@ -9,7 +9,7 @@
 //
 // One core shakes hands more slowly than that many machines would. If it took the server's answers in their order,
 // each could wait so long that the server closes its connection. So it takes the newest answer first.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/resource.h>
 
 #include <array>

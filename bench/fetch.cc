@@ -8,7 +8,7 @@
 // With --mib it ends after that many MiB of batches. With --again-from it continues
 // at that offset when it reaches the log's end, instead of waiting for more.
 // --max-kib limits a Fetch and its partition. The program prints one line of JSON.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <chrono>
 #include <string>

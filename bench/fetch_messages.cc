@@ -1,6 +1,6 @@
 #include "bench/fetch_messages.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdlib>

@@ -5,7 +5,7 @@
 //   --mode idle    publishes each job when the workers are idle. It prints the median µs from publish to a worker.
 //   --mode delay   publishes jobs that are due at random times within --spread-ms, from --delay-ms on. It has no workers.
 //   --mode due     does the same with workers. It prints the p99 of the ms by which the jobs are late.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <atomic>

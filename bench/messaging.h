@@ -7,7 +7,7 @@
 // each message. Callbacks come on the library's threads, one at a time for each subscriber.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cstdint>
 #include <cstdlib>

@@ -15,7 +15,7 @@
 //
 // The program prints one line of JSON. CPU is that of all threads,
 // by the processes' clocks (which /proc/PID/stat shows in ticks).
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/prctl.h>
 #include <sys/time.h>
 #include <time.h>

@@ -1,6 +1,6 @@
 // The load's side of a nats-server. It uses nats.c with its defaults, except for SendAsap on the
 // connections for requests. Durable topics are JetStream streams in files, which an ordered consumer reads.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <nats/nats.h>
 
 #include <charconv>

@@ -1,5 +1,5 @@
 // The load's side of Sluice, which uses libsluice with its defaults.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/client.h>
 
 #include <cstdlib>

@@ -1,7 +1,7 @@
 // The calls of nats.c that the loads share. A failure ends the process.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <nats/nats.h>
 
 #include <cstdlib>

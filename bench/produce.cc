@@ -9,7 +9,7 @@
 // --mb-per-s limits the speed (0: no limit), and --per-s limits the number of requests a second. The program
 // prints one line of JSON: bytes of batches, seconds, MB/s, latency percentiles in microseconds, errors.
 // With --reader, a latency ends when a consumer has the batch. That needs --mib.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/prctl.h>
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 // The parts that the two programs for a library's CPU time share: sdk_sluice.cc and sdk_rdkafka.cc.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/resource.h>
 
 #include <cstdint>

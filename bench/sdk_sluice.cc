@@ -7,7 +7,7 @@
 // Each message's value begins with its number, which is verified. The
 // program prints one line of JSON with the CPU seconds of all its threads.
 // The mode put_if prints the median latencies of a publish and of a conditional write instead.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/client.h>
 #include <sluice/key_value.h>
 #include <unistd.h>

@@ -1,7 +1,7 @@
 // The calls of libsluice that the loads share. A failure ends the process.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/client.h>
 
 #include <cstdlib>

@@ -1,6 +1,6 @@
 // The gate's question for each topic of a request: may this user write to it? The user has 100 of 10,000 rules.
 #include <benchmark/benchmark.h>
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/core/access/auth_view.h"
 

@@ -1,6 +1,6 @@
 #include "broker/app/issuer_documents.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <utility>
 

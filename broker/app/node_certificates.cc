@@ -1,6 +1,6 @@
 #include "broker/app/node_certificates.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <pthread.h>
 
 #include <utility>

@@ -1,5 +1,5 @@
 // Node, as a member of a cluster: its peer port, its start, and the blocking work of `invite` and `join`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 

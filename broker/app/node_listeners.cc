@@ -1,5 +1,5 @@
 // Node, its addresses: it opens its listeners, tells the cluster where it is, and begins to serve.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <future>

@@ -1,5 +1,5 @@
 // Node, its posture: whether the data directory is open or guarded, and who can administer it.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <filesystem>
 #include <future>

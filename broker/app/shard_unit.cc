@@ -1,6 +1,6 @@
 #include "broker/app/shard_unit.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <filesystem>

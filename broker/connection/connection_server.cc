@@ -1,6 +1,6 @@
 #include "broker/connection/connection_server.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <utility>
 

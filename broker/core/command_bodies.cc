@@ -2,7 +2,7 @@
 // These functions check the range of each value, so that later code need not.
 #include "broker/core/command_bodies.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/core/commands.pb.h"
 #include "broker/core/stored_values.h"

@@ -1,7 +1,7 @@
 // The frame of an entry and of its commands. commands.h shows the format.
 #include "broker/core/commands.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cstring>
 #include <limits>

@@ -1,7 +1,7 @@
 // Converts settings and ids to and from their stored form; see stored_values.h.
 #include "broker/core/stored_values.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cstring>
 

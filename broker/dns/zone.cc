@@ -1,7 +1,7 @@
 #include "broker/dns/zone.h"
 
 #include <arpa/inet.h>
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

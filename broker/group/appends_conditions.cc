@@ -1,6 +1,6 @@
 // The leader's check of a conditional batch (appends.h). It follows the check for duplicates, so a retry of a stored
 // batch succeeds.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,6 @@
 #include "broker/group/checkpoint_file.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

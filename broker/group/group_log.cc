@@ -1,6 +1,6 @@
 #include "broker/group/group_log.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 // GroupLog, towards the other replicas of its group: messages, and the entries that they carry. The core keeps no
 // entries. Those that are not applied are in memory, and the others are read back from the journal.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

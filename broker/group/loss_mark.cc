@@ -1,6 +1,6 @@
 #include "broker/group/loss_mark.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <charconv>
 #include <string_view>

@@ -1,6 +1,6 @@
 #include "broker/group/memory_appends.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <limits>

@@ -1,6 +1,6 @@
 #include "broker/group/partition_machine.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "broker/group/replica.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>

@@ -1,5 +1,5 @@
 // Replica, on every node: committed entries become state, and checkpoints of it begin and end.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // Replica, the leader's side: requests become entries in the journal's flush buffer.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "broker/group/run_entries.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <memory>
 #include <utility>

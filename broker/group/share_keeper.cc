@@ -1,6 +1,6 @@
 #include "broker/group/share_keeper.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <utility>
 #include <vector>

@@ -1,6 +1,6 @@
 #include "broker/group/table_machine.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <utility>
 

@@ -1,6 +1,6 @@
 #include "broker/http/reply.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "protocol/transport/web/head.h"
 

@@ -1,6 +1,6 @@
 #include "broker/http/request.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "protocol/base/words.h"
 

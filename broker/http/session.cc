@@ -1,6 +1,6 @@
 #include "broker/http/session.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,6 @@
 #include "broker/kafka/call.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

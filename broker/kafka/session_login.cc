@@ -1,7 +1,7 @@
 // KafkaSession, its login: SaslHandshake chooses a mechanism, and SaslAuthenticate carries its messages. After version 0
 // of the handshake, the messages come as bare frames instead. A client may renew its login (KIP-368).
 // A client certificate is a login, too, until a SASL login replaces it.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "broker/native/call.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/api/new_topics.h"
 #include "broker/api/table_api.h"

@@ -1,6 +1,6 @@
 #include "broker/native/requests.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <utility>
 #include <vector>

@@ -1,6 +1,6 @@
 // NativeSession, its login: HELLO brings a secret or a token, or else TLS a certificate. The login holds until the user is
 // disabled or the credential ends. RENEW_LOGIN brings a new token. The user's limits slow the connection down.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/connection/login_review.h"
 #include "broker/native/session.h"

@@ -1,6 +1,6 @@
 #include "broker/native/subscriptions.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <deque>

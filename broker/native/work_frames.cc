@@ -1,6 +1,6 @@
 #include "broker/native/work_frames.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "broker/native/workers.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

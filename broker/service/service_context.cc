@@ -1,6 +1,6 @@
 #include "broker/service/service_context.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/shard/shard.h"
 

@@ -1,6 +1,6 @@
 #include "broker/service/shard_services.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/core/queues/spool_id.h"
 #include "broker/core/topics/coordinator_topics.h"

@@ -1,6 +1,6 @@
 #include "broker/shard/applied_notes.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <sstream>
 #include <string_view>

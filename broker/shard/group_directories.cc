@@ -1,6 +1,6 @@
 #include "broker/shard/group_directories.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <charconv>
 #include <utility>

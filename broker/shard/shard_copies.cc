@@ -1,5 +1,5 @@
 // Shard, replicas that have to be copied. A move may take hours, so it has another copier than the voters that catch up.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // Shard, groups that open and close while it serves: new replicas and removed ones.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

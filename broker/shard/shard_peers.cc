@@ -1,5 +1,5 @@
 // Shard, as its links to other nodes see it.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/shard/applied_notes.h"
 #include "broker/shard/compactor.h"

@@ -1,5 +1,5 @@
 // Shard, start-up: checkpoints, journal, START.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>

@@ -1,6 +1,6 @@
 #include "client/agent/notes.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace sluice::agent {
 

@@ -1,6 +1,6 @@
 #include "client/agent/run_options.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

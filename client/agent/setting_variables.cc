@@ -1,6 +1,6 @@
 #include "client/agent/setting_variables.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

@@ -3,7 +3,7 @@
 //   sluice __complete WORD...    the completions that a shell offers for the last word (completion.h)
 //   sluice __files DIRECTORY     writes the manual pages and completion scripts, at build time
 #include <fcntl.h>
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include <csignal>

@@ -1,7 +1,7 @@
 // See broker_address.h.
 #include "client/core/broker_address.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace sluice {
 

@@ -1,7 +1,7 @@
 #include "client/core/broker_entry.h"
 
 #include <fcntl.h>
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/stat.h>
 #include <unistd.h>
 

@@ -1,7 +1,7 @@
 // See callback_queue.h.
 #include "client/core/callback_queue.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <system_error>
 #include <utility>

@@ -1,5 +1,5 @@
 // Client: connecting, closing, and what makes the rest. See sluice/client.h.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/core/default_broker.h"
 #include "client/core/key_value/view.h"

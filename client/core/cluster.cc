@@ -1,7 +1,7 @@
 // See cluster.h.
 #include "client/core/cluster.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/core/part_errors.h"
 #include "protocol/native/values.h"

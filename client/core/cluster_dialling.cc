@@ -7,7 +7,7 @@
 //
 // An attempt is refused if the node rejects the login, or the client rejects the certificate. A client that was never
 // connected reports this at once. Any other keeps trying, because its file may get a new secret.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

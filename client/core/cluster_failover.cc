@@ -1,5 +1,5 @@
 // Cluster, when a node hangs or is cut off from the others. Such a node closes no connection, and tells of no new leader.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

@@ -7,7 +7,7 @@
 //   has another id while the client is connected      turns it down
 //   is single, and lacks the topics of the cluster    turns it down; a recovered survivor has them
 //   is any other one                                  takes it if no other address gives a better answer in time
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

@@ -1,7 +1,7 @@
 // See connection.h.
 #include "client/core/connection.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "protocol/base/utf8.h"
 #include "protocol/base/version.h"

@@ -1,6 +1,6 @@
 // Connection, the renewal of its login from `token-file`. It looks at the file when half of the login's time is left,
 // and at least once a minute. So it finds a token that is written only a moment before the old one ends.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

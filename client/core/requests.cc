@@ -1,7 +1,7 @@
 // See requests.h.
 #include "client/core/requests.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/core/no_handle.h"
 #include "client/core/service_call.h"

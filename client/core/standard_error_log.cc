@@ -1,7 +1,7 @@
 // See standard_error_log.h.
 #include "client/core/standard_error_log.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdio>

@@ -1,7 +1,7 @@
 // See workers.h.
 #include "client/core/workers.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <deque>
 #include <exception>

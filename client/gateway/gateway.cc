@@ -1,6 +1,6 @@
 #include "client/gateway/gateway.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/gateway/otlp/receiver.h"
 #include "client/gateway/outcomes/outcomes.h"

@@ -1,6 +1,6 @@
 #include "client/gateway/presence.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "protocol/base/version.h"
 #include "protocol/transport/web/url.h"

@@ -1,6 +1,6 @@
 #include "client/images/digest.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <openssl/evp.h>
 
 #include <array>

@@ -1,5 +1,5 @@
 // The Store's list of referrers. Their annotations are in no row, so it reads their manifests.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

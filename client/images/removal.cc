@@ -1,6 +1,6 @@
 #include "client/images/removal.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "client/images/repository.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/images/fault.h"
 #include "client/images/names.h"

@@ -1,7 +1,7 @@
 // The calls of the Store that read and remove. push.cc and referrers.cc have the others.
 #include "client/images/store.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace sluice::images {
 

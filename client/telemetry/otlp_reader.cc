@@ -1,6 +1,6 @@
 #include "client/telemetry/otlp_reader.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cmath>

@@ -1,6 +1,6 @@
 #include "client/telemetry/topics.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cstdint>
 

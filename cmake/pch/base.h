@@ -2,7 +2,7 @@
 // It hides missing includes, so tests/structure/check_alone.py compiles each file without it.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

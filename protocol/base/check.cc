@@ -1,6 +1,6 @@
 #include "protocol/base/check.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cstdlib>
 

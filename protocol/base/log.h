@@ -2,7 +2,7 @@
 // is a thin façade over fmt. broker/app installs the sink; tests leave it silent or capture it.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <string_view>
 #include <utility>

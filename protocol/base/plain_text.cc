@@ -1,6 +1,6 @@
 #include "protocol/base/plain_text.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <utility>
 

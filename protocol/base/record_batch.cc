@@ -2,7 +2,7 @@
 // memory only for errors. The layout is drawn in the header file; the offsets below are the same numbers.
 #include "protocol/base/record_batch.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <limits>

@@ -11,7 +11,7 @@
 // Invariant: every returned view lies within the batch or the scratch buffer, whatever the
 // bytes claim. A compacted batch has fewer records than its offsets span, and possibly none.
 // Source: the public message format documentation of Apache Kafka, "Record" and "Record Header".
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "protocol/base/compression.h"
 #include "protocol/base/record_batch.h"

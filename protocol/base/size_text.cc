@@ -1,6 +1,6 @@
 #include "protocol/base/size_text.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <iterator>
 

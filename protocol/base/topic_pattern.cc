@@ -1,6 +1,6 @@
 #include "protocol/base/topic_pattern.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <optional>
 

@@ -1,6 +1,6 @@
 #include "protocol/gateway/allowance.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <charconv>
 

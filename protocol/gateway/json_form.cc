@@ -1,6 +1,6 @@
 #include "protocol/gateway/json_form.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
 #include <optional>

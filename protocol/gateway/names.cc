@@ -1,6 +1,6 @@
 #include "protocol/gateway/names.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "protocol/base/utf8.h"
 #include "protocol/base/words.h"

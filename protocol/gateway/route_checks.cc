@@ -1,5 +1,5 @@
 // complete_route(): the rules for each member of a route, and for their combinations.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <set>
 

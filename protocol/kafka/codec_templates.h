@@ -2,7 +2,7 @@
 // Owner: protocol/kafka.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "protocol/kafka/api.h"
 #include "protocol/kafka/codec.h"

@@ -1,6 +1,6 @@
 #include "protocol/kafka/reader.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace sluice::kafka {
 

@@ -1,6 +1,6 @@
 #include "protocol/native/batches.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "protocol/base/record_batch.h"
 #include "protocol/native/publish.pb.h"

@@ -1,6 +1,6 @@
 #include "protocol/native/frame.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cstring>
 #include <limits>

@@ -1,6 +1,6 @@
 #include "protocol/native/values.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cstring>

@@ -1,6 +1,6 @@
 #include "protocol/platform/check_trace.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "protocol/base/hash.h"
 

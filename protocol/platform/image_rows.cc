@@ -1,6 +1,6 @@
 #include "protocol/platform/image_rows.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "protocol/platform/row_text.h"
 

@@ -1,6 +1,6 @@
 #include "protocol/platform/object_row.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "protocol/platform/route_choice.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <compare>

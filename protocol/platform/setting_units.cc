@@ -1,6 +1,6 @@
 #include "protocol/platform/setting_units.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>

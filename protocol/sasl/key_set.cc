@@ -1,7 +1,7 @@
 #include "protocol/sasl/key_set.h"
 
 #include <arpa/inet.h>
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <array>
 

@@ -1,6 +1,6 @@
 #include "storage/io/blocking_job.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/uio.h>
 #include <unistd.h>
 

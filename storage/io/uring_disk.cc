@@ -1,6 +1,6 @@
 #include "storage/io/uring_disk.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include <algorithm>

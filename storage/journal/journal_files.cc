@@ -1,6 +1,6 @@
 #include "storage/journal/journal_files.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

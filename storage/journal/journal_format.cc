@@ -1,6 +1,6 @@
 #include "storage/journal/journal_format.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <array>
 #include <charconv>

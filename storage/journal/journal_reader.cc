@@ -1,6 +1,6 @@
 #include "storage/journal/journal_reader.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <utility>
 #include <vector>

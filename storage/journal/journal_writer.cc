@@ -1,6 +1,6 @@
 #include "storage/journal/journal_writer.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cstring>

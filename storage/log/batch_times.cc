@@ -1,7 +1,7 @@
 // records.cc documents the format of a record. TimeScan reads only its first fields.
 #include "storage/log/batch_times.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <limits>
 #include <utility>

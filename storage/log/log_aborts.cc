@@ -1,6 +1,6 @@
 // Committed reads. After its batches, such a read lists the aborted transactions among them. Their markers may lie in
 // any later segment, or in memory. An incomplete list would expose aborted records, so an incomplete index is an error.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,6 @@
 // The first use of a log's files after open(). A crash may have left more than the checkpoint states,
 // which is cut or removed. Less than that is corruption. This file also removes files and directories.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>

@@ -1,7 +1,7 @@
 // Reads batches from memory if they are there. Otherwise one read of the segment starts at the index
 // entry before the requested offset. A batch is returned only if it is followed by a valid header or
 // by the segment's end, so that a damaged length is noticed. Its CRC must hold, too.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

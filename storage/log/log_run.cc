@@ -11,7 +11,7 @@
 // A run continues the last one or the active segment, or it begins a segment. Only in that case may batches before
 // it be missing from the files, and the spill writes these to the earlier segments. So a run proves the place of
 // every batch from its segment's base on, and a replay puts these batches where they were.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <set>

@@ -2,7 +2,7 @@
 // when it ends:
 //
 //   choose -> open -> lead: the old bytes of the first block -> blocks -> sync of what earlier spills left, and of names
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cstring>

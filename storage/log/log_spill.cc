@@ -13,7 +13,7 @@
 // reading ahead in large folios, and reading small ones costs three times the CPU. LastBlock keeps the
 // bytes of the last block for the next run as long as the log keeps a tail; without it they are read back.
 // Writing a block again is as safe as writing it through the page cache: its durable bytes do not change.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cstring>

@@ -1,7 +1,7 @@
 // Finds batches by time. The index leads to a part of a segment, and the batch headers to the batch.
 // TimeScan (batch_times.h) then searches that for the record. Both searches advance by offset and
 // look up the place of each offset again, so that spills, new segments and cuts meanwhile do no harm.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

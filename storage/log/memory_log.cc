@@ -1,6 +1,6 @@
 #include "storage/log/memory_log.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <limits>

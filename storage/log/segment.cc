@@ -1,6 +1,6 @@
 #include "storage/log/segment.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <charconv>
 #include <limits>

@@ -1,6 +1,6 @@
 // Fuzzes the readers of a backup. The input counts as its manifest, as its platform's file, and as a partition's file.
 // The CRCs are corrected first; without that, nearly all inputs would be refused.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include <cstdint>

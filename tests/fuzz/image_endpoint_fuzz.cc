@@ -1,5 +1,5 @@
 // Fuzzes the paths and ranges of the registry of images. Each input is tried as all of them.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cstdint>
 

@@ -35,6 +35,11 @@ class Includes(unittest.TestCase):
         self.assertEqual(check_structure.check_shared_rules([self.write("client/cli/a.cc", *headers[1:])]), [])
         self.assertEqual(len(check_structure.check_shared_rules([self.write("client/cli/a.cc", *headers)])), 1)
 
+    def test_the_includes_of_fmt_suit_its_later_versions(self):
+        for header, call, problems in (("core", "format", 1), ("format", "format", 0), ("format", "join", 1), ("ranges", "join", 0)):
+            (self.root / "a.cc").write_text(f"#include <fmt/{header}.h>\nauto text = fmt::{call}();\n")
+            self.assertEqual(len(check_structure.check_fmt("a.cc")), problems, (header, call))
+
 
 if __name__ == "__main__":
     unittest.main()

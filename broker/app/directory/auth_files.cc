@@ -1,6 +1,6 @@
 #include "broker/app/directory/auth_files.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/random.h>
 
 #include <cerrno>

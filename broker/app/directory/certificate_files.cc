@@ -1,8 +1,8 @@
 #include "broker/app/directory/certificate_files.h"
 
 #include <fcntl.h>
-#include <fmt/core.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sys/stat.h>
 #include <unistd.h>
 

@@ -1,6 +1,6 @@
 #include "broker/app/directory/cluster_files.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>

@@ -1,6 +1,6 @@
 #include "broker/app/directory/journal_directory.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

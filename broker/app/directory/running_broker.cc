@@ -1,6 +1,6 @@
 #include "broker/app/directory/running_broker.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 

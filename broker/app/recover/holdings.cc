@@ -1,6 +1,7 @@
 #include "broker/app/recover/holdings.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <charconv>

@@ -1,6 +1,6 @@
 #include "broker/app/recover/recover_command.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/stat.h>
 #include <unistd.h>
 

@@ -3,7 +3,7 @@
 // The tail of such a group is in its own node's journal. So the group and that journal are copied to DATA/gathering, and a
 // shard commits the tail there. The last checkpoint then needs no journal, and the group's directory moves into DATA.
 // Nothing moves before all groups are ready. A group that has moved has a later term than its source, so a second attempt keeps it.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 // See recovery.h. A queue's rows, its claim and its partitions are in several groups, which have lost different tails.
 // The rows decide.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <set>
 #include <utility>

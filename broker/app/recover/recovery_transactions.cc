@@ -1,7 +1,7 @@
 // See recovery.h. An open transaction may have lost records, and a writer may hold an epoch that the rows have lost.
 // So a recovery finishes the commits that were decided, aborts all other transactions, and removes all transactional ids.
 // Each writer then gets a new producer id.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/app/recover/recovery.h"
 #include "broker/core/topics/coordinator_topics.h"

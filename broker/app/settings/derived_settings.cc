@@ -1,5 +1,5 @@
 // The addresses, names and options that follow from several settings.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <sstream>

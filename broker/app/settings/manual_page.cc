@@ -1,6 +1,6 @@
 #include "broker/app/settings/manual_page.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/app/settings/settings.h"
 #include "protocol/base/version.h"

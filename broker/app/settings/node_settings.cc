@@ -1,6 +1,6 @@
 #include "broker/app/settings/node_settings.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <array>
 

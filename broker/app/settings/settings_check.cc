@@ -1,6 +1,6 @@
 #include "broker/app/settings/settings_check.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include <algorithm>

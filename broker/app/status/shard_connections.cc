@@ -1,5 +1,5 @@
 // The part of ShardUnit that lists and closes the connections of its listeners.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cmath>
 #include <memory>

@@ -1,6 +1,6 @@
 #include "broker/core/access/auth_write.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>

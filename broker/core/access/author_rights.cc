@@ -1,6 +1,6 @@
 #include "broker/core/access/author_rights.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/core/access/denial.h"
 #include "broker/core/tables/config_layers.h"

@@ -1,6 +1,6 @@
 #include "broker/core/access/denial.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

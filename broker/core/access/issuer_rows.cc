@@ -1,6 +1,6 @@
 #include "broker/core/access/issuer_rows.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "broker/core/access/issuer_write.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "broker/core/access/mesh_callers.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "protocol/platform/mesh_names.h"
 

@@ -1,7 +1,7 @@
 // Reads and writes the JSON of rows. Only the sources of this folder include it. Pure.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cmath>
 #include <nlohmann/json.hpp>

@@ -1,5 +1,5 @@
 // The keys of `_auth`, and the names in them.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

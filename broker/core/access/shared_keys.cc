@@ -1,6 +1,6 @@
 #include "broker/core/access/shared_keys.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/core/access/denial.h"
 #include "protocol/base/words.h"

@@ -1,6 +1,6 @@
 #include "broker/core/access/webhook_secrets.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/core/access/row_fields.h"
 #include "protocol/sasl/crypto.h"

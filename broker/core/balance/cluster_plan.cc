@@ -1,6 +1,6 @@
 #include "broker/core/balance/cluster_plan.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,6 @@
 #include "broker/core/balance/draft.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <set>

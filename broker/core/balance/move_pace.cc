@@ -1,5 +1,5 @@
 // Decides which of the planned moves begin now, and says what the others wait for.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <set>

@@ -1,5 +1,5 @@
 // Finds places for the replicas that must be made: for nodes that are dead or leave, for zones, and for new groups.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <tuple>

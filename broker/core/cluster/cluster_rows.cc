@@ -1,6 +1,6 @@
 // The rows of `_cluster`: keys, values, and the rules for topic names. cluster_view.h
 // declares them. Rows come from disk and from peers, so every value is checked.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <limits>

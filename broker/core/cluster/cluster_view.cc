@@ -1,7 +1,7 @@
 // Keeps the view of the cluster. cluster_rows.cc has the values of the rows.
 #include "broker/core/cluster/cluster_view.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>

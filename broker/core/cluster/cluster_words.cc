@@ -1,6 +1,6 @@
 #include "broker/core/cluster/cluster_words.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <chrono>

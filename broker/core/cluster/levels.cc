@@ -1,6 +1,6 @@
 #include "broker/core/cluster/levels.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "broker/core/cluster/node_changes.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

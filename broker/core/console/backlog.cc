@@ -1,6 +1,6 @@
 #include "broker/core/console/backlog.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <tuple>

@@ -1,6 +1,6 @@
 #include "broker/core/console/group_problem.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

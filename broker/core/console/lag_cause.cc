@@ -1,6 +1,7 @@
 #include "broker/core/console/lag_cause.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

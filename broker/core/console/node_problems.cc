@@ -1,6 +1,6 @@
 #include "broker/core/console/node_problems.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <functional>

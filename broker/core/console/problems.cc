@@ -1,6 +1,7 @@
 #include "broker/core/console/problems.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,6 @@
 #include "broker/core/console/queue_figures.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <functional>

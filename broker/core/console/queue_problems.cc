@@ -1,6 +1,6 @@
 #include "broker/core/console/queue_problems.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <map>
 #include <utility>

@@ -1,6 +1,6 @@
 #include "broker/core/console/record_filter.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <re2/re2.h>
 #include <simdjson.h>
 

@@ -1,6 +1,6 @@
 #include "broker/core/console/transaction_problem.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

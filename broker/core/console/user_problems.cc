@@ -1,6 +1,6 @@
 #include "broker/core/console/user_problems.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <string_view>

@@ -1,6 +1,6 @@
 #include "broker/core/groups/classic_group.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

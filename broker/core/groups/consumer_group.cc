@@ -1,6 +1,6 @@
 #include "broker/core/groups/consumer_group.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

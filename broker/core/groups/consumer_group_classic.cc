@@ -1,6 +1,6 @@
 // Members of the classic protocol in a group whose partitions the broker assigns, and the change from one kind of group to the
 // other.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

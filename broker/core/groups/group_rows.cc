@@ -1,6 +1,6 @@
 #include "broker/core/groups/group_rows.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "protocol/base/bytes.h"
 #include "protocol/base/check.h"

@@ -1,6 +1,6 @@
 #include "broker/core/groups/member_checks.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

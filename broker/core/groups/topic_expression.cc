@@ -1,6 +1,6 @@
 #include "broker/core/groups/topic_expression.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <re2/re2.h>
 
 namespace sluice::broker {

@@ -1,6 +1,6 @@
 #include "broker/core/locks/lock_rules.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>

@@ -1,6 +1,6 @@
 // The stored form of a PartitionState in checkpoints (partition_state.proto). Equal
 // states give equal bytes. The input is untrusted, so every invariant is checked.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <limits>

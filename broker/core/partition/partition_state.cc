@@ -4,7 +4,7 @@
 // 250 bytes. Producers and speculation are allocated only when there are some.
 #include "broker/core/partition/partition_state.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <limits>

@@ -2,7 +2,7 @@
 //
 // The coordinator numbers a producer's transactions, and begins one only when all markers of the last one are applied.
 // So a marker or a verification is late exactly if its number is not above that of the producer's last marker.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "broker/core/partition/producer_codec.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <array>
 #include <limits>

@@ -1,6 +1,6 @@
 #include "broker/core/queues/job_leases.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>

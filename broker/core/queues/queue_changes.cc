@@ -1,6 +1,6 @@
 #include "broker/core/queues/queue_changes.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cstring>
 #include <limits>

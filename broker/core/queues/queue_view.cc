@@ -1,6 +1,6 @@
 #include "broker/core/queues/queue_view.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

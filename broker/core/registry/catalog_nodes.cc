@@ -1,6 +1,6 @@
 #include "broker/core/registry/catalog_nodes.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

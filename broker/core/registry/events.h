@@ -3,7 +3,7 @@
 // broker/http/platform/consul_events.cc makes. Pure.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <charconv>
 #include <cstdint>

@@ -1,7 +1,7 @@
 #include "broker/core/registry/instance.h"
 
 #include <arpa/inet.h>
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <set>

@@ -1,6 +1,6 @@
 #include "broker/core/registry/instance_json.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>

@@ -1,6 +1,6 @@
 #include "broker/core/registry/placement.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "broker/core/tables/config_layers.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "protocol/platform/setting_name.h"
 

@@ -1,7 +1,7 @@
 // Conditional writes and the stored form of a table. See table_state.h and table_state.proto.
 #include "broker/core/tables/table_state.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,6 @@
 #include "broker/core/topics/topic_defaults.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <string>
 #include <utility>

@@ -1,6 +1,6 @@
 #include "broker/core/topics/user_topics.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "broker/core/transactions/transaction_row.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/core/stored_values.h"
 #include "broker/core/transactions/transaction_row.pb.h"

@@ -1,6 +1,6 @@
 #include "broker/core/transactions/transactional_id.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,6 @@
 #include "broker/http/api/api_call.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/http/platform/call.h"
 #include "protocol/base/words.h"

@@ -1,6 +1,7 @@
 #include "broker/http/api/arguments.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <charconv>

@@ -1,5 +1,5 @@
 // Buckets, their objects, and the images of the registry.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/core/registry/registry_view.h"
 #include "broker/http/api/api_call.h"

@@ -1,5 +1,5 @@
 // The cluster as a whole: its problems, its nodes, and its history.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

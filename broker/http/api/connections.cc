@@ -1,5 +1,5 @@
 // The connections of clients.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/core/console/connection_choice.h"
 #include "broker/http/api/plan.h"

@@ -1,6 +1,6 @@
 #include "broker/http/api/console_server.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/core/tables/tables.h"
 #include "broker/http/platform/browser_guard.h"

@@ -1,5 +1,5 @@
 // The changes of consumer groups: positions, members, muting and deletion.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>

@@ -1,6 +1,6 @@
 #include "broker/http/api/pages.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,6 @@
 #include "broker/http/api/plan.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "protocol/base/log.h"
 #include "protocol/base/shell_word.h"

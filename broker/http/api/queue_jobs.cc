@@ -1,5 +1,5 @@
 // The jobs of a queue are listed, shown, redriven and purged.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/api/queue_api.h"
 #include "broker/core/console/phrases.h"

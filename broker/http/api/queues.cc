@@ -1,5 +1,5 @@
 // Work queues: their figures, their workers, and why their jobs don't move.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/api/queue_api.h"
 #include "broker/core/console/queue_causes.h"

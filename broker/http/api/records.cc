@@ -1,5 +1,5 @@
 // Records are searched, shown, sent and sent again.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/core/console/phrases.h"
 #include "broker/http/api/plan.h"

@@ -1,5 +1,5 @@
 // The schemas that topics remember.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/http/api/plan.h"
 #include "protocol/base/shell_word.h"

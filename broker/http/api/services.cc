@@ -1,5 +1,5 @@
 // Services, their instances and their subjects.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <map>
 #include <set>

@@ -1,5 +1,5 @@
 // The sessions that hold locks.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // The configuration of services, and the changes of the whole cluster.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/core/console/change_summary.h"
 #include "broker/core/console/system_names.h"

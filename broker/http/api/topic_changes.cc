@@ -1,5 +1,5 @@
 // Topics are created, changed, trimmed and deleted.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <set>
 

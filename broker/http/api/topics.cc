@@ -1,5 +1,5 @@
 // Topics, and their clients.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/core/console/system_names.h"
 #include "broker/http/api/api_call.h"

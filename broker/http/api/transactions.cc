@@ -1,5 +1,5 @@
 // Open transactions, and their abort.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/api/transaction_api.h"
 #include "broker/core/console/phrases.h"

@@ -1,7 +1,7 @@
 // The fields of a JSON body in Consul's API. Only the sources of this folder include it. Pure.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
 #include <optional>

@@ -1,6 +1,6 @@
 #include "broker/http/platform/browser_guard.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,6 @@
 #include "broker/http/platform/check_urls.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>

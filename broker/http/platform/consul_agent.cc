@@ -1,6 +1,6 @@
 // Consul's calls that change instances. In Consul they go to an agent on the caller's host, so here they reach only the
 // instances of the caller's address. With `discovery.unique_ids`, all callers share one agent.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/http/platform/call.h"
 #include "broker/http/platform/consul_registration.h"

@@ -1,5 +1,5 @@
 // Consul's `agent/health/service`: the health of the caller's own instances, as a status that load balancers understand.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <optional>
 #include <string>

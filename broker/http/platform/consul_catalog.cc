@@ -1,5 +1,5 @@
 // Consul's calls that read instances: the catalogue, health, and the lists of the caller's own host.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>

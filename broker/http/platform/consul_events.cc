@@ -1,5 +1,5 @@
 // Consul's events: `consul event` fires one, and `consul watch` or Spring Cloud Bus waits for it.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <re2/re2.h>
 
 #include <algorithm>

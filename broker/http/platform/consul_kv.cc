@@ -1,5 +1,5 @@
 // Consul's key/value store, /v1/kv/KEY, on the table `_config`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <memory>

@@ -1,5 +1,5 @@
 // Consul's calls about the node and the cluster. Many clients make them before anything else.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <vector>

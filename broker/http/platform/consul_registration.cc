@@ -1,6 +1,6 @@
 #include "broker/http/platform/consul_registration.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <nlohmann/json.hpp>

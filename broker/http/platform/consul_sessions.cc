@@ -1,5 +1,5 @@
 // Consul's sessions, /v1/session/...
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <nlohmann/json.hpp>

@@ -1,6 +1,6 @@
 #include "broker/http/platform/consul_shapes.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/core/registry/catalog_nodes.h"
 #include "broker/http/platform/json.h"

@@ -1,5 +1,5 @@
 // Consul's transactions on keys, /v1/txn.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,6 @@
 #include "broker/http/platform/credentials.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "protocol/base/base64.h"
 #include "protocol/base/words.h"

@@ -1,6 +1,6 @@
 #include "broker/http/platform/health_checks.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <charconv>
 #include <utility>

@@ -1,6 +1,6 @@
 #include "broker/http/platform/instance_list.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>

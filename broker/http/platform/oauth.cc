@@ -1,6 +1,6 @@
 // The node as an issuer of tokens: its description (OpenID Connect Discovery), its public keys, and the grant
 // client_credentials of RFC 6749. No reply depends on the request's Host.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "broker/http/platform/parameters.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

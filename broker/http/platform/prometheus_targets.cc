@@ -1,6 +1,6 @@
 // The targets for Prometheus' `http_sd_configs`: /prometheus/sd?endpoint=NAME&service=NAME. The list has instances that
 // are down, because Prometheus alerts on dead targets.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cctype>

@@ -1,6 +1,7 @@
 // The protocol of Spring Cloud Config's server: GET /spring/NAME/PROFILES[/LABEL], and /spring[/LABEL]/NAME-PROFILES.yml.
 // A single file is at /spring/NAME/PROFILES/LABEL/FILE.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>

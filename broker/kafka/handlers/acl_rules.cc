@@ -1,6 +1,6 @@
 #include "broker/kafka/handlers/acl_rules.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

@@ -2,7 +2,7 @@
 // are those of a Kafka broker without an authorizer, which MirrorMaker accepts.
 #include "protocol/kafka/acls.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>

@@ -7,7 +7,7 @@
 // loses its roles, because Kafka's tools would not show them to somebody who uses the name again.
 #include "protocol/kafka/scram_credentials.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <map>
 #include <memory>

@@ -1,6 +1,6 @@
 #include "broker/kafka/share/acknowledgements.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <limits>
 

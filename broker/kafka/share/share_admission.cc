@@ -1,5 +1,5 @@
 // The first steps of a ShareExchange: it checks the request, and finds or opens the session.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // ENLIST: a worker's queue and topics. broker/native/workers.h has its sessions.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/api/queue_api.h"
 #include "broker/core/queues/queue_view.h"

@@ -1,6 +1,6 @@
 // GROUP_BEAT, GROUP_COMMIT, LIST_GROUPS, DESCRIBE_GROUP, CHANGE_GROUP and DELETE_GROUP: consumer groups, whose members
 // may also be clients of Kafka. The coordinators are the same.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>

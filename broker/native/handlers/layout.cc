@@ -1,5 +1,5 @@
 // LAYOUT and WATCH_LAYOUT: topics and the leaders of their partitions, as this shard knows them.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>

@@ -1,5 +1,5 @@
 // WRITE_ROWS and CATCH_UP. The reads of tables belong to the connection (reads.h).
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/api/table_api.h"
 #include "broker/native/handlers.h"

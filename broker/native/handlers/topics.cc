@@ -1,5 +1,5 @@
 // Creates, deletes, changes, grows and describes topics.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <limits>

@@ -1,6 +1,6 @@
 // TOPIC_USAGE: the amount of data in topics, one page at a time. A page ends with the topic that brings it to
 // kPagePartitions partitions. So the size of a reply, and the work for it, do not grow with the number of topics.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <set>

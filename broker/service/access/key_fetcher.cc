@@ -1,6 +1,6 @@
 #include "broker/service/access/key_fetcher.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

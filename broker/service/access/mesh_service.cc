@@ -1,6 +1,6 @@
 #include "broker/service/access/mesh_service.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <utility>
 

@@ -1,6 +1,6 @@
 #include "broker/service/access/node_access.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "broker/service/access/stored_meter.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <numeric>

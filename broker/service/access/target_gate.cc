@@ -1,6 +1,6 @@
 #include "broker/service/access/target_gate.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/core/access/shared_keys.h"
 

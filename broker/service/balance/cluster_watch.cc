@@ -1,6 +1,6 @@
 #include "broker/service/balance/cluster_watch.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

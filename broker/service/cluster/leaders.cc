@@ -1,6 +1,6 @@
 #include "broker/service/cluster/leaders.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <utility>
 

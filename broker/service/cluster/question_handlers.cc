@@ -1,6 +1,6 @@
 #include "broker/service/cluster/question_handlers.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <string>

@@ -1,6 +1,6 @@
 #include "broker/service/cluster/stored_formats.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <utility>
 

@@ -1,6 +1,6 @@
 #include "broker/service/console/console_answers.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <set>

@@ -1,6 +1,6 @@
 #include "broker/service/console/inspection.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <charconv>
 

@@ -1,6 +1,6 @@
 // The part of Inspection that collects the figures of one backlog. It asks only leaders, and shares no answer between
 // calls. So the backlog has each record that was acknowledged before the call.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/api/access_api.h"
 #include "broker/core/console/backlog.h"

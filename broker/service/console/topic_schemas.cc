@@ -1,6 +1,6 @@
 #include "broker/service/console/topic_schemas.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/core/cluster/levels.h"
 #include "broker/core/console/schema_row.pb.h"

@@ -3,7 +3,7 @@
 // No protocol can tell a member to seek, and a stuck member would never hand a partition over. So a move removes the
 // partition's reader. Every client then drops its positions, joins again, and asks for the committed ones. The removal and
 // the new position enter the writer in one step, so both are durable before any member gets the partition again.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

@@ -1,5 +1,5 @@
 // See group_coordinator.h: positions are committed, read and expired.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <set>

@@ -1,5 +1,5 @@
 // See group_coordinator.h: tools list, describe and delete groups.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

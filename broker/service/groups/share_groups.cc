@@ -1,6 +1,6 @@
 #include "broker/service/groups/share_groups.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <utility>
 

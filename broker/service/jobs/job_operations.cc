@@ -1,7 +1,7 @@
 // The asking side of the requests about jobs.
 #include "broker/service/jobs/job_operations.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>

@@ -2,7 +2,7 @@
 //
 // The search goes through the runs by their places, and looks at the open jobs again after each read. A job only ever moves
 // to the open ones or to the spool's end. So the search can't miss it.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "broker/service/jobs/trim.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/group/replica.h"
 #include "broker/service/ask_leaders.h"

@@ -1,6 +1,6 @@
 #include "broker/service/queues/job_walks.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>

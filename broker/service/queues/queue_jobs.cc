@@ -1,6 +1,6 @@
 #include "broker/service/queues/queue_jobs.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <utility>
 

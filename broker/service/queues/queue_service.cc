@@ -1,6 +1,6 @@
 #include "broker/service/queues/queue_service.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,6 @@
 #include "broker/service/records/log_figures.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>

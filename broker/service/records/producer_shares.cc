@@ -1,6 +1,6 @@
 #include "broker/service/records/producer_shares.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/shard/shard.h"
 

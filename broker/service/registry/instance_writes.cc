@@ -1,6 +1,6 @@
 #include "broker/service/registry/instance_writes.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

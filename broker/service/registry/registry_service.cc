@@ -1,6 +1,6 @@
 #include "broker/service/registry/registry_service.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <set>

@@ -1,6 +1,6 @@
 #include "broker/service/requests/request_service.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <utility>
 

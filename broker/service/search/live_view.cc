@@ -1,6 +1,6 @@
 // One step of the live view: the newest records behind the cursor, and the number of those that it leaves out.
 // The cursor has offsets and no time, because records of a clock that is behind would never appear.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "broker/service/search/search_service.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <numeric>

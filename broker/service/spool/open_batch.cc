@@ -1,6 +1,6 @@
 #include "broker/service/spool/open_batch.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "broker/service/subscriptions/partition_feeds.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <utility>
 

@@ -1,6 +1,6 @@
 #include "broker/service/subscriptions/queue_groups.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <set>

@@ -1,6 +1,6 @@
 #include "broker/service/subscriptions/subscription.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <set>

@@ -1,5 +1,5 @@
 // The offsets of a subscription's cursors. They are looked up when the cursors begin, and when the subscriber seeks.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

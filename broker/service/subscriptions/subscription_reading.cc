@@ -1,5 +1,5 @@
 // The reading side of a subscription: credit, reservations, questions to the partitions' owners, and their answers.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

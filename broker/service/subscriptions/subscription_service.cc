@@ -1,6 +1,6 @@
 #include "broker/service/subscriptions/subscription_service.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <iterator>

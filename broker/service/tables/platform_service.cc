@@ -1,6 +1,6 @@
 #include "broker/service/tables/platform_service.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <utility>
 

@@ -1,6 +1,6 @@
 #include "broker/service/tables/row_checks.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <set>

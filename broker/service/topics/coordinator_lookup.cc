@@ -1,6 +1,6 @@
 #include "broker/service/topics/coordinator_lookup.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <utility>
 

@@ -1,6 +1,6 @@
 #include "broker/service/topics/telemetry_shares.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

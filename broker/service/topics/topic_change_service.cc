@@ -1,6 +1,6 @@
 #include "broker/service/topics/topic_change_service.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <utility>
 

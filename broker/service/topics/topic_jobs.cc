@@ -1,6 +1,6 @@
 #include "broker/service/topics/topic_jobs.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

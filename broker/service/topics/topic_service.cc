@@ -1,6 +1,7 @@
 #include "broker/service/topics/topic_service.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>

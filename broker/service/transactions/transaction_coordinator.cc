@@ -1,6 +1,6 @@
 #include "broker/service/transactions/transaction_coordinator.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

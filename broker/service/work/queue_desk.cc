@@ -1,7 +1,7 @@
 // QueueDesk: leaders and workers come and go, and idle workers are called.
 #include "broker/service/work/queue_desk.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // QueueLeader, the side of the workers: takes and outcomes.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "broker/service/work/queue_leaders.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

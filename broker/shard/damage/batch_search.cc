@@ -1,6 +1,6 @@
 #include "broker/shard/damage/batch_search.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,6 @@
 #include "broker/shard/damage/healer.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/shard/damage/partition_cure.h"
 #include "protocol/base/log.h"

@@ -1,6 +1,6 @@
 #include "broker/shard/damage/repair_source.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

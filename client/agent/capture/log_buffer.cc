@@ -1,6 +1,6 @@
 #include "client/agent/capture/log_buffer.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,6 @@
 #include "client/agent/capture/log_publisher.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <utility>
 

@@ -1,6 +1,6 @@
 #include "client/agent/mesh/agent.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/stat.h>
 
 #include <filesystem>

@@ -1,6 +1,6 @@
 #include "client/agent/mesh/data_plane.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/agent/mesh/mesh_ports.h"
 #include "client/agent/xds/bootstrap.h"

@@ -1,6 +1,6 @@
 #include "client/agent/mesh/envoy_process.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <poll.h>
 
 #include <csignal>

@@ -1,6 +1,6 @@
 #include "client/agent/mesh/instance_health.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/agent/mesh/mesh_ports.h"
 

@@ -1,6 +1,6 @@
 #include "client/agent/mesh/membership.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <filesystem>
 #include <fstream>

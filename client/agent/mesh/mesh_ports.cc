@@ -1,6 +1,6 @@
 #include "client/agent/mesh/mesh_ports.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 

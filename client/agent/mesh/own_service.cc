@@ -1,6 +1,6 @@
 #include "client/agent/mesh/own_service.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/agent/mesh/repeated_probe.h"
 

@@ -1,6 +1,6 @@
 #include "client/agent/mesh/probes.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cerrno>
 #include <chrono>

@@ -1,6 +1,6 @@
 #include "client/agent/process/error_stream.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <poll.h>
 #include <unistd.h>
 

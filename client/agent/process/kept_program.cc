@@ -1,6 +1,6 @@
 #include "client/agent/process/kept_program.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>

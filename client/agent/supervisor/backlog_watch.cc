@@ -1,6 +1,6 @@
 #include "client/agent/supervisor/backlog_watch.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,6 @@
 #include "client/agent/supervisor/copy_plan.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "protocol/platform/port_number.h"
 

@@ -1,6 +1,6 @@
 #include "client/agent/supervisor/copy_settings.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/agent/setting_variables.h"
 

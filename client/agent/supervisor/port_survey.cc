@@ -1,7 +1,7 @@
 #include "client/agent/supervisor/port_survey.h"
 
 #include <arpa/inet.h>
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>

@@ -1,6 +1,6 @@
 #include "client/agent/supervisor/program_copy.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <csignal>

@@ -1,6 +1,6 @@
 #include "client/agent/supervisor/supervisor.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/wait.h>
 
 #include <algorithm>

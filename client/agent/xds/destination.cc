@@ -1,6 +1,6 @@
 #include "client/agent/xds/destination.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "client/agent/xds/followed_service.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/agent/xds/loop_signal.h"
 #include "protocol/base/shell_word.h"

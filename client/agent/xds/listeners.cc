@@ -1,5 +1,5 @@
 // Listeners. Their RBAC filter admits nobody, and the routes replace its list.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 

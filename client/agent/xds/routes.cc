@@ -1,5 +1,5 @@
 // Routes. They carry all that changes beside the endpoints: the policy, the choice of the transport, and the callers.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/agent/xds/names.h"
 #include "client/agent/xds/resources.h"

@@ -1,6 +1,6 @@
 #include "client/agent/xds/xds_server.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <mutex>
 

@@ -1,6 +1,6 @@
 #include "client/cli/apply/apply.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <thread>
 

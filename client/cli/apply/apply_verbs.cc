@@ -1,5 +1,5 @@
 // `sluice diff` and `sluice apply`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/cli/apply/kinds.h"
 #include "client/cli/apply/own_broker.h"

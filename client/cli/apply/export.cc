@@ -1,5 +1,5 @@
 // `sluice export`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/core/topics/telemetry_share.h"
 #include "client/cli/apply/kinds.h"

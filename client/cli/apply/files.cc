@@ -1,5 +1,5 @@
 // Finds the files of `-f`, and hands their sections to the kinds.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <filesystem>
 #include <utility>

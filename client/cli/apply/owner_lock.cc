@@ -1,6 +1,6 @@
 #include "client/cli/apply/owner_lock.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/stat.h>
 #include <unistd.h>
 

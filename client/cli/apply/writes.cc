@@ -1,6 +1,6 @@
 #include "client/cli/apply/writes.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/core/access/rows.h"
 #include "client/cli/apply/kinds.h"

@@ -1,6 +1,6 @@
 #include "client/cli/apply/yaml_text.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cctype>

@@ -1,7 +1,7 @@
 // `sluice auth`: the family, and the parts that its verbs share. The verbs have their own files.
 #include "client/cli/auth/auth.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace sluice::cli {
 

@@ -1,5 +1,5 @@
 // `sluice auth issuer list` and `test`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <memory>
 #include <nlohmann/json.hpp>

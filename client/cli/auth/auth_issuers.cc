@@ -1,5 +1,5 @@
 // `sluice auth issuer create`, `set` and `delete`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <memory>

@@ -1,5 +1,5 @@
 // `sluice auth limit`: the rates at which users may produce and fetch, and the amounts that they may hold.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

@@ -1,5 +1,5 @@
 // `sluice auth user link` and `unlink`: the subjects of outside issuers that log in as local users.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <memory>
 

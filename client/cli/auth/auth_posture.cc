@@ -1,5 +1,5 @@
 // `sluice auth status`, `require`, `open` and `ca`: what the broker requires of its clients.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <memory>

@@ -1,5 +1,5 @@
 // `sluice auth role`: the users of roles. A role exists while it has members or rules.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <memory>
 #include <nlohmann/json.hpp>

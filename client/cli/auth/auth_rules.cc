@@ -1,5 +1,5 @@
 // `sluice auth allow`, `deny`, `forget` and `list`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <memory>
 #include <nlohmann/json.hpp>

@@ -1,7 +1,7 @@
 // `sluice auth user create` and `rotate`: the verbs that make a secret. The broker gets only its verifiers.
 // Invariant: everything that can fail is done before the write, so that a stored secret is also printed.
 #include <fcntl.h>
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include <cerrno>

@@ -1,5 +1,5 @@
 // `sluice auth user`, except the verbs that make secrets, and `sluice auth token`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <memory>
 #include <nlohmann/json.hpp>

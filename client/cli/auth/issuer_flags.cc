@@ -1,6 +1,6 @@
 #include "client/cli/auth/issuer_flags.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/core/access/rows.h"
 #include "client/cli/base/errors.h"

@@ -1,5 +1,5 @@
 // `sluice login`: reads a connection line, tries it, and stores it as the context in use.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <filesystem>
 #include <optional>

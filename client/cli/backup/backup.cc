@@ -1,5 +1,5 @@
 // `sluice backup`: copies topics with all their records into a directory.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/config.h>
 #include <sys/stat.h>
 

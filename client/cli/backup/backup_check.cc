@@ -1,6 +1,6 @@
 #include "client/cli/backup/backup_check.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <mutex>
 #include <utility>

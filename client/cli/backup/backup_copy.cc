@@ -2,7 +2,7 @@
 // limited, whatever the number of partitions, and one long partition does not hold up the others.
 #include "client/cli/backup/backup_copy.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>

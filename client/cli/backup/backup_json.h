@@ -1,7 +1,7 @@
 // A description of a backup for programs and for people.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
 #include <string>

@@ -1,7 +1,7 @@
 #include "client/cli/backup/backup_manifest.h"
 
 #include <fcntl.h>
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 #include "client/cli/backup/backup_platform.h"
 
 #include <fcntl.h>
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/auth.h>
 #include <unistd.h>
 

@@ -1,5 +1,5 @@
 // `sluice restore`: creates the topics of a backup again. It checks everything before it changes anything.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/cluster.h>
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #include "client/cli/backup/restore_gaps.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <thread>
 

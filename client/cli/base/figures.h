@@ -1,7 +1,7 @@
 // The texts that the lists of subjects and of connections share.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <vector>
 

@@ -1,6 +1,6 @@
 #include "client/cli/base/period_flags.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/cli/base/moment.h"
 

@@ -1,6 +1,6 @@
 #include "client/cli/base/reports.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
 

@@ -1,6 +1,6 @@
 #include "client/cli/base/session.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <pwd.h>
 #include <unistd.h>
 

@@ -1,6 +1,6 @@
 #include "client/cli/base/set_flag.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cstdlib>
 

@@ -1,6 +1,6 @@
 #include "client/cli/base/terminal.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <poll.h>
 #include <signal.h>
 #include <sys/eventfd.h>

@@ -1,6 +1,6 @@
 #include "client/cli/base/typed_input.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <termios.h>
 #include <unistd.h>
 

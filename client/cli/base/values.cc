@@ -1,6 +1,6 @@
 #include "client/cli/base/values.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
 

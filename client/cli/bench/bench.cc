@@ -1,7 +1,7 @@
 // `sluice bench`: the table of its kinds, and their common code.
 #include "client/cli/bench/bench.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <random>
 

@@ -1,5 +1,5 @@
 // The figures of `sluice bench`, for people and for programs.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
 

@@ -1,5 +1,5 @@
 // `sluice bench request`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <condition_variable>
 #include <mutex>

@@ -1,5 +1,5 @@
 // `sluice bench produce`, `consume` and `latency`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <atomic>
 #include <cstring>

@@ -1,7 +1,7 @@
 // `sluice changes`: the changes of topics, nodes, settings, rights and services, from the feeds of the cluster's tables.
 #include "client/cli/cluster/changes.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <nlohmann/json.hpp>

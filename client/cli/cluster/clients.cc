@@ -1,5 +1,5 @@
 // `sluice client`: lists and closes the connections of all nodes.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/inspection.h>
 
 #include <algorithm>

@@ -1,5 +1,5 @@
 // `sluice cluster` and `sluice node`: machines join, and are drained and removed.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/cluster.h>
 #include <sluice/inspection.h>
 

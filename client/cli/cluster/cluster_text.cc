@@ -1,6 +1,6 @@
 #include "client/cli/cluster/cluster_text.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <nlohmann/json.hpp>

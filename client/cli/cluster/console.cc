@@ -1,6 +1,6 @@
 // `sluice console`: opens the broker's console in a browser, logged in.
 #include <fcntl.h>
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/auth.h>
 #include <spawn.h>
 #include <unistd.h>

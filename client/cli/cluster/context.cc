@@ -1,5 +1,5 @@
 // `sluice context`: names for brokers. One of them is the current context.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdlib>

@@ -1,5 +1,5 @@
 // `sluice cluster defaults`: shows and changes the settings of topics that have no value of their own.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cstdlib>
 #include <memory>

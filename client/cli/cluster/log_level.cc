@@ -1,5 +1,5 @@
 // `sluice node log-level`: shows and changes how much the nodes log.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/cluster.h>
 
 #include <memory>

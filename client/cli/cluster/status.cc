@@ -1,5 +1,5 @@
 // `sluice status`: reports the state of the broker, and advice for its problems.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/discovery.h>
 #include <sluice/inspection.h>
 

@@ -1,7 +1,7 @@
 // `sluice completion`, and the command that its scripts call.
 #include "client/cli/completion/completion.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <memory>

@@ -1,6 +1,6 @@
 #include "client/cli/config/config.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace sluice::cli {
 

@@ -1,7 +1,7 @@
 // The errors and warnings that the readers of all formats share. Pure.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <string>

@@ -1,5 +1,5 @@
 // `sluice config get`, `explain` and `watch`: the settings that a service gets.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/discovery.h>
 
 #include <condition_variable>

@@ -1,5 +1,5 @@
 // `sluice config history` and `rollback`. The history is the topic `_config`, which has a record for each change.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <charconv>
 #include <functional>

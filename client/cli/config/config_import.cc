@@ -1,5 +1,6 @@
 // `sluice config import`.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <filesystem>

@@ -1,7 +1,7 @@
 // `sluice config set`, `unset` and `export`.
 #include "client/cli/config/config_set.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include <map>

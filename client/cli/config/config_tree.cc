@@ -1,6 +1,6 @@
 #include "client/cli/config/config_tree.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>

@@ -1,5 +1,5 @@
 // Turns libyaml's events into a ConfigTree.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <yaml.h>
 
 #include <algorithm>

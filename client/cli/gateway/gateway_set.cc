@@ -1,6 +1,6 @@
 #include "client/cli/gateway/gateway_set.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "protocol/base/shell_word.h"
 

@@ -1,5 +1,5 @@
 // `sluice gateway usage`: sums up the topic NAME.usage.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
 

@@ -1,6 +1,6 @@
 #include "client/cli/gateway/registered_sets.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/discovery.h>
 
 #include "client/cli/base/own_rights.h"

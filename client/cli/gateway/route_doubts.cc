@@ -1,6 +1,6 @@
 #include "client/cli/gateway/route_doubts.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

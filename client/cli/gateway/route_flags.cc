@@ -1,6 +1,6 @@
 #include "client/cli/gateway/route_flags.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/cli/auth/auth.h"
 #include "client/cli/base/errors.h"

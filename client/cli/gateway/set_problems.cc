@@ -1,6 +1,6 @@
 #include "client/cli/gateway/set_problems.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

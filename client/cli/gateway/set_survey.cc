@@ -1,6 +1,6 @@
 #include "client/cli/gateway/set_survey.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/discovery.h>
 
 #include <algorithm>

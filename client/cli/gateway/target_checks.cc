@@ -1,6 +1,6 @@
 #include "client/cli/gateway/target_checks.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/discovery.h>
 
 #include "client/cli/auth/auth.h"

@@ -1,5 +1,5 @@
 // `sluice gateway webhook create`, `set` and `delete`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/cli/auth/auth.h"
 #include "client/cli/base/errors.h"

@@ -1,6 +1,6 @@
 #include "client/cli/gateway/webhook_queue.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // `sluice gateway webhook secret` and `rotate`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
 

@@ -1,5 +1,5 @@
 // `sluice group`: the family, and delete. The other verbs have their own files.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <memory>

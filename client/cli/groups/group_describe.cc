@@ -1,5 +1,5 @@
 // `sluice group describe`: shows who reads what in a consumer group, and how far it is behind.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>

@@ -1,5 +1,6 @@
 // `sluice group list`: shows all consumer groups with their lag.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <deque>

@@ -1,5 +1,5 @@
 // `sluice group mute` and `unmute`: they decide whether the broker reports the problems of a group.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <memory>
 

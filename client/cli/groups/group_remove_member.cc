@@ -1,5 +1,5 @@
 // `sluice group remove-member`: frees the partitions of a member that has ended or hangs.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <memory>
 

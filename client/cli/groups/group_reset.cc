@@ -1,5 +1,5 @@
 // `sluice group reset`: sets the positions of a consumer group.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>

@@ -1,5 +1,5 @@
 // `sluice group wait`: ends when a consumer group or a queue has done its work.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <memory>

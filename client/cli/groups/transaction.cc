@@ -1,5 +1,5 @@
 // `sluice transaction`: lists, describes and aborts the transactions that hold back readers.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/inspection.h>
 
 #include <memory>

@@ -1,5 +1,5 @@
 // `sluice image collect`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
 #include <thread>

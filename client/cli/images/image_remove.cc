@@ -1,5 +1,5 @@
 // `sluice image delete` and `prune`. Invariant: only the plan that was shown is carried out.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
 

@@ -1,5 +1,5 @@
 // `sluice image list` and `describe`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <nlohmann/json.hpp>

@@ -1,6 +1,6 @@
 #include "client/cli/images/images.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/cli/base/errors.h"
 

@@ -1,6 +1,6 @@
 #include "client/cli/key_value/key_value.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <numeric>

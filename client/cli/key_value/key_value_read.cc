@@ -1,5 +1,5 @@
 // `sluice kv get`, `list` and `watch`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <memory>
 #include <mutex>

@@ -1,5 +1,5 @@
 // `sluice kv put` and `delete`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <memory>
 #include <nlohmann/json.hpp>

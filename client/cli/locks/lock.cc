@@ -1,5 +1,5 @@
 // `sluice lock`: runs a program while it holds a lock.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/lock.h>
 
 #include <algorithm>

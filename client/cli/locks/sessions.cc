@@ -1,5 +1,5 @@
 // `sluice session`: lists and ends the sessions that hold locks.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/lock.h>
 
 #include <memory>

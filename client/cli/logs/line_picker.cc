@@ -1,6 +1,6 @@
 #include "client/cli/logs/line_picker.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>

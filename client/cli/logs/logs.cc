@@ -1,5 +1,6 @@
 // `sluice logs`: shows the lines of services. The topic is the only index, so each filter reads the chosen services and time.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstring>

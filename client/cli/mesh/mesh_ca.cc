@@ -1,6 +1,6 @@
 #include "client/cli/mesh/mesh_ca.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
 #include <thread>

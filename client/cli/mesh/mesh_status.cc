@@ -1,6 +1,7 @@
 #include "client/cli/mesh/mesh_status.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sluice/auth.h>
 #include <sluice/mesh.h>
 

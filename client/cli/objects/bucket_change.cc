@@ -1,5 +1,5 @@
 // `sluice bucket create`, `set` and `delete`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/cli/objects/bucket_facts.h"
 #include "client/cli/objects/objects.h"

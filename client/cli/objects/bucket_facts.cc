@@ -1,6 +1,6 @@
 #include "client/cli/objects/bucket_facts.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <charconv>
 #include <set>

@@ -1,5 +1,5 @@
 // `sluice bucket list` and `describe`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
 

@@ -1,6 +1,6 @@
 #include "client/cli/objects/download_file.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/stat.h>
 
 #include <cerrno>

@@ -1,5 +1,5 @@
 // `sluice object get`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <filesystem>
 #include <nlohmann/json.hpp>

@@ -1,5 +1,5 @@
 // `sluice object list`, `describe` and `delete`, which move no content.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
 #include <set>

@@ -1,5 +1,5 @@
 // `sluice object put`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/stat.h>
 
 #include <cstring>

@@ -1,5 +1,5 @@
 // `sluice object watch`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
 

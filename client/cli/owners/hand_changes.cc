@@ -1,6 +1,6 @@
 #include "client/cli/owners/hand_changes.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/cli/base/own_rights.h"
 #include "client/cli/owners/owners.h"

@@ -1,6 +1,6 @@
 #include "client/cli/owners/owners.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/cli/base/errors.h"
 #include "protocol/gateway/names.h"

@@ -1,6 +1,6 @@
 #include "client/cli/queues/failed_attempts.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/agent/process/error_stream.h"
 #include "client/cli/base/terminal.h"

@@ -1,6 +1,6 @@
 #include "client/cli/queues/job_runs.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/wait.h>
 #include <sysexits.h>
 

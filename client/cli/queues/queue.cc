@@ -1,7 +1,7 @@
 // The family `sluice queue`.
 #include "client/cli/queues/queue.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
 

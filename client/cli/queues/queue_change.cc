@@ -1,5 +1,5 @@
 // `sluice queue create`, `set`, `pause`, `resume` and `delete`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <memory>

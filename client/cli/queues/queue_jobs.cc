@@ -1,5 +1,5 @@
 // `sluice queue redrive` and `purge`. Both count their jobs, and ask first.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <memory>
 #include <nlohmann/json.hpp>

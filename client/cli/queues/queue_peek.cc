@@ -1,5 +1,5 @@
 // `sluice queue peek`: shows jobs, and takes none.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,6 @@
 #include "client/cli/queues/topic_queues.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/auth.h>
 #include <sluice/inspection.h>
 

@@ -1,6 +1,6 @@
 // `sluice work`: runs a program for each job of a queue. The worker's threads wait for the programs (job_runs.h).
 // The verb's thread watches leases, signals and the queue.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/worker.h>
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 // `sluice consume`: reads a topic from a given position to the end that it had at the start, or further with --follow.
 #include "client/cli/records/consume.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <limits>

@@ -1,8 +1,8 @@
 // `sluice consume --group`: reads as a member of a consumer group, which keeps its position in each partition.
 // A record counts as processed once it is written out. Without --follow it ends when the group has
 // processed everything that was there at the start, whichever member has read it.
-#include <fmt/core.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>

@@ -2,7 +2,7 @@
 // were acknowledged. The verb stops at the first record that was not, so that later records do not overtake it.
 #include "client/cli/records/produce.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #include "client/cli/records/produce_transaction.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/cli/verbs.h"
 

@@ -1,6 +1,6 @@
 #include "client/cli/records/reading.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cstring>
 

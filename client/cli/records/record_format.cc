@@ -1,6 +1,6 @@
 #include "client/cli/records/record_format.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/cli/base/errors.h"
 #include "client/cli/base/moment.h"

@@ -1,7 +1,7 @@
 // `sluice reply`: serves a subject with a fixed answer, an echo, or a command for each
 // request. The library's thread hands requests to as many threads as there may be
 // requests in flight. When the verb ends, it first answers the requests that it has.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <atomic>
 #include <condition_variable>

@@ -1,5 +1,5 @@
 // `sluice request`: sends a request to the services of a subject, and writes the reply.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <poll.h>
 #include <unistd.h>
 

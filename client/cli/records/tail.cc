@@ -1,5 +1,5 @@
 // `sluice tail`: shows new records of topics, by name or pattern, as they arrive, for people who watch.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>

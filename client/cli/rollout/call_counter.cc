@@ -1,6 +1,6 @@
 #include "client/cli/rollout/call_counter.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <simdjson.h>
 
 #include <algorithm>

@@ -1,6 +1,7 @@
 #include "client/cli/rollout/driver.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <csignal>
 #include <random>

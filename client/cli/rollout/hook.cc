@@ -1,6 +1,6 @@
 #include "client/cli/rollout/hook.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/wait.h>
 
 #include "client/agent/process/kept_program.h"

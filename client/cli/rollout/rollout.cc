@@ -1,5 +1,5 @@
 // `sluice rollout`: its words and flags. driver.h does the work.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <charconv>
 

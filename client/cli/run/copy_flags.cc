@@ -1,5 +1,5 @@
 // Checks the flags of `sluice service run --instances`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <charconv>
 #include <random>

@@ -1,5 +1,5 @@
 // Checks the mesh's flags of `sluice service run`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cstdlib>
 #include <filesystem>

@@ -1,6 +1,6 @@
 #include "client/cli/sandbox/denial_report.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cctype>

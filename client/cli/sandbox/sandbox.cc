@@ -1,5 +1,5 @@
 // `sluice sandbox`: runs a command against a fresh broker, and then removes that broker.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cstdlib>
 #include <memory>

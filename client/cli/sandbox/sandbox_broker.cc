@@ -1,6 +1,6 @@
 #include "client/cli/sandbox/sandbox_broker.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <poll.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>

@@ -1,6 +1,6 @@
 #include "client/cli/sandbox/sandbox_directory.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 

@@ -1,5 +1,5 @@
 // `sluice service register`, `drain`, `delete` and `split`: the verbs that change the instances of other programs.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <charconv>
 #include <chrono>

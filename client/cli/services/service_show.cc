@@ -1,5 +1,5 @@
 // `sluice service list`, `describe`, `watch` and `resolve`: the verbs that read instances.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <array>
 #include <condition_variable>

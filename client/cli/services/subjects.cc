@@ -1,6 +1,6 @@
 #include "client/cli/services/subjects.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/auth.h>
 
 #include <memory>

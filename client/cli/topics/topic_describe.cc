@@ -1,5 +1,5 @@
 // `sluice topic describe`: shows a topic's partitions, sizes and settings.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

@@ -1,5 +1,5 @@
 // `sluice topic list`: lists topics with the number and size of their records, and the age of the newest.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <memory>

@@ -1,5 +1,5 @@
 // `sluice topic schema`: shows, stores and removes the schema with which the console decodes a topic.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/inspection.h>
 
 #include <cerrno>

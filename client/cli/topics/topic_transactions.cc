@@ -1,6 +1,6 @@
 #include "client/cli/topics/topic_transactions.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/inspection.h>
 
 #include <algorithm>

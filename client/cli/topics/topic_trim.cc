@@ -1,7 +1,7 @@
 // `sluice topic trim`: deletes the oldest records of a topic, up to an offset or a time.
 #include "client/cli/topics/topic_trim.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <memory>

@@ -1,5 +1,5 @@
 // `sluice topic trim --damaged`: gives up the records that no replica can read any more.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <map>
 #include <nlohmann/json.hpp>

@@ -1,6 +1,6 @@
 #include "client/cli/traces/record_fates.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "client/cli/traces/record_search.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/queues.h>
 
 #include "client/cli/telemetry/period.h"

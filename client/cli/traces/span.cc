@@ -1,6 +1,6 @@
 #include "client/cli/traces/span.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/telemetry/otlp_reader.h"
 #include "client/telemetry/topics.h"

@@ -1,5 +1,5 @@
 // `sluice trace`: shows one trace and why spans are missing in it, or lists traces.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <memory>
 

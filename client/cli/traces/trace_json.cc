@@ -1,5 +1,5 @@
 // A trace, and the list of traces, as JSON. docs/reference/telemetry.md describes the forms.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/cli/traces/trace_view.h"
 #include "client/telemetry/otlp_reader.h"

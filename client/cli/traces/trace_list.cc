@@ -1,6 +1,6 @@
 #include "client/cli/traces/trace_list.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>

@@ -1,6 +1,6 @@
 #include "client/cli/traces/trace_story.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <set>

@@ -1,5 +1,6 @@
 // The waterfall of a trace, and the table of traces.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>

@@ -1,6 +1,6 @@
 #include "client/core/key_value/topic_follower.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/core/positions.h"
 #include "client/core/subscriber/delivery_check.h"

@@ -1,6 +1,6 @@
 #include "client/core/key_value/view.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/core/key_value/view_call.h"
 #include "client/core/producer/producer.h"

@@ -1,7 +1,7 @@
 // A call's deadline, its waits, and its questions about the topic. See view_call.h.
 #include "client/core/key_value/view_call.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/core/positions.h"
 #include "protocol/native/values.h"

@@ -1,5 +1,5 @@
 // The attempts of a view's write. See view_call.h.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/core/key_value/view_call.h"
 #include "client/core/producer/producer.h"

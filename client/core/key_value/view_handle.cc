@@ -1,5 +1,5 @@
 // The public class KeyValue, and the calls that make and close views. They run on the calling thread.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <set>
 

@@ -5,7 +5,7 @@
 // Owner: client/core/objects.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/objects.h>
 
 #include "client/core/core.h"

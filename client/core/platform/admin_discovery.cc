@@ -1,5 +1,5 @@
 // Admin, the instances, routes and policies of services. See sluice/admin.h.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/core/no_handle.h"
 #include "client/core/platform/admin.h"

@@ -1,5 +1,5 @@
 // Admin: work queues and their jobs. See sluice/admin.h.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/queues.h>
 
 #include "client/core/no_handle.h"

@@ -1,5 +1,5 @@
 // Admin: a batch of a backup goes to the leader of its partition. See sluice/admin.h.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/core/no_handle.h"
 #include "client/core/platform/admin.h"

@@ -2,7 +2,7 @@
 // of a setting, so a change of one key costs one row. Only a change of a list looks at all names.
 #include "client/core/platform/config.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

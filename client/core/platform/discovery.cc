@@ -1,6 +1,6 @@
 #include "client/core/platform/discovery.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <array>
 

@@ -1,7 +1,7 @@
 // Identity::Impl, its side towards the broker. See identity.h.
 #include "client/core/platform/identity.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <utility>
 

@@ -1,6 +1,6 @@
 #include "client/core/platform/identity_cache.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "protocol/base/crc32c.h"
 

@@ -1,5 +1,5 @@
 // Identity::Impl, its side towards the program and the cache, and the handle. See identity.h.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <utility>
 

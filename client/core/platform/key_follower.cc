@@ -1,6 +1,6 @@
 // A KeyFollower passes on the rows of a read that never gives up. A silent read proves nothing, so it also asks the
 // read's node each second whether that node has all writes. See sluice/config_types.h.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <atomic>
 

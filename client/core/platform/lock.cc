@@ -1,6 +1,6 @@
 #include "client/core/platform/lock.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,7 @@
 #include "client/core/platform/registration.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <set>
 

@@ -1,5 +1,5 @@
 // A Service follows the rows of one service, and gives them to its Balancer. See sluice/discovery.h.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <atomic>
 

@@ -1,6 +1,6 @@
 #include "client/core/platform/table_read.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <utility>
 

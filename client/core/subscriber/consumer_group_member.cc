@@ -1,7 +1,7 @@
 // See consumer_group_member.h: heartbeats, assignments, and leaving.
 #include "client/core/subscriber/consumer_group_member.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/core/positions.h"
 #include "client/core/subscriber/group_hints.h"

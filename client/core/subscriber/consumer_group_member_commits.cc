@@ -1,5 +1,5 @@
 // See consumer_group_member.h: a member of a consumer group commits its positions.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/core/subscriber/consumer_group_member.h"
 #include "protocol/native/groups.pb.h"

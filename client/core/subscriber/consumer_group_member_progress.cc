@@ -1,5 +1,5 @@
 // See consumer_group_member.h: a member of a consumer group follows the application's progress.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

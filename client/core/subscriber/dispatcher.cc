@@ -1,7 +1,7 @@
 // See dispatcher.h.
 #include "client/core/subscriber/dispatcher.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <bit>
 

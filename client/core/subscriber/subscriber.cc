@@ -2,7 +2,7 @@
 // subscriber_delivery.cc is what comes over it.
 #include "client/core/subscriber/subscriber.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/core/positions.h"
 #include "protocol/base/topic_pattern.h"

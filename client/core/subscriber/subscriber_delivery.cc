@@ -1,5 +1,5 @@
 // The subscriber's deliveries, and its position after a lost connection (subscriber.h).
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/core/positions.h"
 #include "client/core/subscriber/delivery_check.h"

@@ -1,6 +1,6 @@
 #include "client/core/transactions/process_loop.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "client/core/transactions/processor.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <exception>
 

@@ -1,6 +1,6 @@
 #include "client/core/transactions/transaction.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/core/producer/producer.h"
 #include "protocol/native/groups.pb.h"

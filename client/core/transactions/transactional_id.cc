@@ -1,6 +1,6 @@
 #include "client/core/transactions/transactional_id.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "protocol/native/publish.pb.h"
 #include "protocol/native/transaction_writer.pb.h"

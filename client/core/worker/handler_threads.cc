@@ -1,6 +1,6 @@
 #include "client/core/worker/handler_threads.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <exception>

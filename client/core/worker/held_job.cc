@@ -1,6 +1,6 @@
 #include "client/core/worker/held_job.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <list>

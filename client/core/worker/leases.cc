@@ -1,6 +1,6 @@
 #include "client/core/worker/leases.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

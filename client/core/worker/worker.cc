@@ -1,6 +1,6 @@
 #include "client/core/worker/worker.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

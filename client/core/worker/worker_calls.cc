@@ -1,7 +1,7 @@
 // The calls of a client and of the program's handles. See worker_calls.h and sluice/worker_types.h.
 #include "client/core/worker/worker_calls.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/core/no_handle.h"
 #include "client/core/worker/worker.h"

@@ -1,6 +1,6 @@
 #include "client/core/worker/worker_sessions.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #include "client/gateway/alerts/courier.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/gateway/alerts/formats.h"
 #include "client/gateway/base/retry_after.h"

@@ -1,6 +1,6 @@
 #include "client/gateway/alerts/formats.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <tuple>

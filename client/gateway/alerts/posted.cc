@@ -1,6 +1,6 @@
 #include "client/gateway/alerts/posted.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/gateway/definitions/kept_problems.h"
 

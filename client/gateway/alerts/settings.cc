@@ -1,6 +1,6 @@
 #include "client/gateway/alerts/settings.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,6 @@
 #include "client/gateway/definitions/usage.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
 

@@ -1,7 +1,7 @@
 // The three signals of OTLP, and the limits of an export request. Plain values. Owner: client/gateway/exports.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,6 @@
 #include "client/gateway/exports/split.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>

@@ -1,6 +1,6 @@
 #include "client/gateway/otlp/export_call.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <mutex>

@@ -1,6 +1,6 @@
 #include "client/gateway/otlp/protocol.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/gateway/base/json_text.h"
 #include "client/gateway/exports/wire.h"

@@ -1,6 +1,6 @@
 #include "client/gateway/otlp/topic_keeper.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

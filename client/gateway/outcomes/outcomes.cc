@@ -1,6 +1,6 @@
 #include "client/gateway/outcomes/outcomes.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/gateway/routing/routes.h"
 #include "client/gateway/visits/refusal.h"

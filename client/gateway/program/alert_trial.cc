@@ -1,6 +1,6 @@
 #include "client/gateway/program/alert_trial.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <csignal>
 #include <cstdio>

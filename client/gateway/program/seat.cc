@@ -1,6 +1,6 @@
 #include "client/gateway/program/seat.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>

@@ -3,7 +3,7 @@
 //
 //   POST: mount, or a new upload -.          .-> without a digest: pause -> 202
 //   PATCH, PUT: resume ------------+-> body -+-> with one: compare -> link -> 201
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/gateway/registry/call.h"
 #include "client/images/digest.h"

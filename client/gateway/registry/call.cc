@@ -1,6 +1,6 @@
 #include "client/gateway/registry/call.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/core/access/denial.h"
 #include "client/gateway/targets/held_body.h"

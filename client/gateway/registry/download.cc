@@ -3,7 +3,7 @@
 //   its row in the repository -> conditions and range -> turn -> pieces
 //
 // The head goes out with the first piece, so that most errors get their status. A later error cuts the answer off.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/gateway/registry/call.h"
 #include "client/images/names.h"

@@ -1,5 +1,5 @@
 // The root, tokens, and the lists of repositories, tags and referrers. A page that is not the last one has a Link to the next.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cctype>

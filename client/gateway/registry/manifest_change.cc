@@ -1,5 +1,6 @@
 // PUT and DELETE of a manifest or a tag. The store checks the content, and keeps tags from moving.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "client/gateway/registry/call.h"
 #include "client/images/manifest.h"

@@ -1,6 +1,6 @@
 #include "client/gateway/registry/public_pulls.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cctype>

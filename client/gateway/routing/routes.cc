@@ -1,6 +1,6 @@
 #include "client/gateway/routing/routes.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace sluice::gateway {
 

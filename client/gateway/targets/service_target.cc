@@ -3,7 +3,7 @@
 // Invariants: a request is repeated only if no instance can have acted on it, if it is idempotent and has no body, or if
 // the service's policy allows it. Only the policy chooses between TLS and plaintext, and no failure does.
 // Only a WebSocket becomes a tunnel, and only after the instance has agreed.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/gateway/targets/held_body.h"
 #include "client/gateway/targets/kept_body.h"

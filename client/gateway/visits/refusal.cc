@@ -1,6 +1,6 @@
 #include "client/gateway/visits/refusal.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <charconv>
 

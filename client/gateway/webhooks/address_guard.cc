@@ -1,6 +1,6 @@
 #include "client/gateway/webhooks/address_guard.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

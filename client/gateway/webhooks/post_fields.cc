@@ -1,6 +1,6 @@
 #include "client/gateway/webhooks/post_fields.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
 #include <set>

@@ -1,6 +1,6 @@
 #include "client/gateway/webhooks/webhooks.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace sluice::gateway {
 

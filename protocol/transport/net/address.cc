@@ -1,6 +1,6 @@
 #include "protocol/transport/net/address.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <charconv>
 

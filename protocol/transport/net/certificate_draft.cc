@@ -1,6 +1,6 @@
 #include "protocol/transport/net/certificate_draft.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <openssl/pem.h>
 
 namespace sluice::broker::openssl {

@@ -1,6 +1,6 @@
 #include "protocol/transport/net/datagram.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
 

@@ -1,6 +1,6 @@
 #include "protocol/transport/net/mesh_certificates.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "protocol/platform/mesh_names.h"
 #include "protocol/transport/net/certificate_draft.h"

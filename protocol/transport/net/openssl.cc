@@ -1,6 +1,6 @@
 #include "protocol/transport/net/openssl.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
 

@@ -1,6 +1,6 @@
 #include "protocol/transport/net/tcp.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <unistd.h>

@@ -1,6 +1,6 @@
 #include "protocol/transport/net/tcp_stream.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <linux/sockios.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>

@@ -1,5 +1,5 @@
 // The client's side of TLS: whom it trusts, and what it says about a certificate that it does not accept.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <openssl/err.h>
 #include <unistd.h>
 

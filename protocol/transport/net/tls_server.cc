@@ -1,5 +1,5 @@
 // The server's side of TLS: the contexts of one loop, the node's limit, and the order of handshakes.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <openssl/err.h>
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #include "protocol/transport/net/tls_stream.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

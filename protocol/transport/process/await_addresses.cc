@@ -1,6 +1,6 @@
 #include "protocol/transport/process/await_addresses.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "protocol/base/log.h"
 

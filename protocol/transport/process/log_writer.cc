@@ -1,6 +1,6 @@
 #include "protocol/transport/process/log_writer.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <poll.h>
 #include <sys/stat.h>
 #include <unistd.h>

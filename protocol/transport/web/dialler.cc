@@ -1,6 +1,6 @@
 #include "protocol/transport/web/dialler.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace sluice::web {
 

@@ -1,6 +1,6 @@
 #include "protocol/transport/web/grpc_health.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <nghttp2/nghttp2.h>
 
 #include <algorithm>

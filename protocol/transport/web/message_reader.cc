@@ -1,6 +1,6 @@
 #include "protocol/transport/web/message_reader.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <llhttp.h>
 
 #include <utility>

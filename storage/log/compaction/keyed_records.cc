@@ -1,6 +1,6 @@
 #include "storage/log/compaction/keyed_records.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,6 @@
 #include "tests/broker/app/acknowledged_log.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

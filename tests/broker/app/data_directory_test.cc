@@ -1,7 +1,7 @@
 // The data directory: its lock, a damaged node.json, and the shard of each group.
 #include "broker/app/directory/data_directory.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -6,7 +6,7 @@
 // every acknowledged batch at its offset with the same bytes. Journal files and segments are small, so that they are
 // recycled, rolled and deleted all the time. The machine decides which operations are pending when the power fails.
 // Everything else follows from the seed.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 // The answers of a whole node to Produce: accepted and refused batches, error codes, LogAppendTime, and duplicates
 // within one request and of one producer.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <chrono>
 

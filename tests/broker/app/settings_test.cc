@@ -1,7 +1,7 @@
 // Settings: every name, its limits, and every error message for a wrong value.
 #include "broker/app/settings/settings.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <map>

@@ -1,6 +1,6 @@
 // The answers of a whole node to requests about topics: accepted and refused ones, with their error codes, and the
 // results of overlapping requests for one topic.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <filesystem>
 

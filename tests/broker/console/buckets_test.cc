@@ -1,5 +1,5 @@
 // The problems of buckets, and the lists of their objects and images.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "broker/core/access/access.h"

@@ -1,7 +1,7 @@
 // Fetch sessions without sockets: a client that fetches, and a record of the replies.
 #include "broker/kafka/fetch_sessions.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <map>

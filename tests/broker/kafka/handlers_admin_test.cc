@@ -1,6 +1,6 @@
 // CreatePartitions, DeleteRecords, OffsetForLeaderEpoch, DescribeConfigs, AlterConfigs, IncrementalAlterConfigs,
 // DescribeCluster and DescribeLogDirs.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "protocol/kafka/configs.h"

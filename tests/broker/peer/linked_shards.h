@@ -1,7 +1,7 @@
 // Nodes with real links and real Leaders on each shard, in virtual time. They have no replicas, so a test says who leads.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <deque>
 

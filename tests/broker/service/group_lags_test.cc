@@ -1,7 +1,7 @@
 // The sum of the groups' lag has every record once. The list names the largest lags and stays short.
 #include "broker/service/groups/group_lags.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 namespace sluice::broker {

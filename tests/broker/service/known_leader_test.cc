@@ -1,7 +1,7 @@
 // Node 9 decides who leads group 5.
 #include "broker/service/cluster/known_leader.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 namespace sluice::broker {

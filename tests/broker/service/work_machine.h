@@ -2,7 +2,7 @@
 // two shards: even partitions are on the second one, and all sessions are on the first.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <array>
 #include <list>

@@ -1,5 +1,5 @@
 // From the bytes of a program to the lines that `sluice logs` shows.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>

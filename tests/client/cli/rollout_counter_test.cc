@@ -1,5 +1,5 @@
 // The calls that a rollout counts as evidence.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "client/cli/rollout/call_counter.h"

@@ -1,5 +1,5 @@
 // The way from the body of an export request to its records.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <google/protobuf/text_format.h>
 #include <gtest/gtest.h>
 

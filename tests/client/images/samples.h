@@ -1,7 +1,7 @@
 // Small manifests for tests.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/images/digest.h"
 #include "client/images/manifest.h"

@@ -1,6 +1,6 @@
 // The bytes of any message must decode to a message with the same bytes. The test uses arbitrary values in every
 // version of every API. A failure prints rapidcheck's seed.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <rapidcheck.h>
 

@@ -1,7 +1,7 @@
 // Reads the vector files. foreign/generate.py describes their format.
 #include "tests/protocol/kafka/vectors.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <filesystem>
 #include <fstream>

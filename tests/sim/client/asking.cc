@@ -1,6 +1,6 @@
 #include "tests/sim/client/asking.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace sluice::client::sim {
 namespace {

@@ -1,6 +1,6 @@
 #include "tests/sim/client/client_world.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/shard/shard.h"
 

@@ -1,7 +1,7 @@
 // A simulation whose worlds count their events by name. Owner: tests/sim/client.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <map>
 

@@ -1,6 +1,6 @@
 #include "tests/sim/client/failover_world.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/core/cluster/cluster_health.h"
 #include "protocol/base/log.h"

@@ -1,6 +1,6 @@
 #include "tests/sim/client/flow.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cstdlib>
 

@@ -1,6 +1,6 @@
 #include "tests/sim/client/premises.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/core/cluster/cluster_health.h"
 #include "client/core/core.h"

@@ -1,5 +1,5 @@
 // The time until a client is connected, and until it publishes again after a lost connection, in virtual time.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <sluice/config.h>
 #include <sluice/discovery.h>

@@ -1,7 +1,7 @@
 // A fixture with a balanced cluster of simulated nodes, and a client that publishes and administers.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <list>

@@ -1,6 +1,6 @@
 #include "tests/sim/client/tally.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "protocol/base/partitioner.h"
 

@@ -1,6 +1,6 @@
 #include "tests/sim/client/users.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace sluice::client::sim {
 

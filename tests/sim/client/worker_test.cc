@@ -1,5 +1,5 @@
 // Workers of a queue before three whole nodes, in virtual time.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <sluice/queues.h>
 #include <sluice/worker.h>

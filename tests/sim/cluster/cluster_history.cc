@@ -1,6 +1,6 @@
 #include "tests/sim/cluster/cluster_history.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <charconv>
 

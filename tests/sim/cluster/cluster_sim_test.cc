@@ -1,5 +1,5 @@
 // Runs three simulated nodes on many seeds (tests/sim/seeds/seeds.h).
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "tests/sim/cluster/cluster_world.h"

@@ -1,6 +1,6 @@
 #include "tests/sim/cluster/replacement.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

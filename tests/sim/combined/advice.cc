@@ -1,6 +1,6 @@
 #include "tests/sim/combined/advice.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/queues.h>
 
 #include <algorithm>

@@ -1,6 +1,7 @@
 #include "tests/sim/combined/queue_reader.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sluice/inspection.h>
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #include "tests/sim/combined/world.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <array>
 

@@ -1,5 +1,5 @@
 // World compares the status with the work that really waits. These checks run while no fault is under way.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <set>

@@ -1,5 +1,5 @@
 // The faults that World adds to those of Fleet: a paused controller, slow name look-ups, and disks that fill.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

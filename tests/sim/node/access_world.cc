@@ -1,6 +1,6 @@
 #include "tests/sim/node/access_world.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "protocol/sasl/crypto.h"
 

@@ -1,6 +1,6 @@
 #include "tests/sim/node/callers.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "tests/sim/node/group_members.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

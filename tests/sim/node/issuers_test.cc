@@ -1,5 +1,5 @@
 // The fetches of an outside issuer's keys, and the logins that wait for them, on a whole node in virtual time.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "protocol/sasl/signing_key.h"

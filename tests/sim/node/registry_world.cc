@@ -1,6 +1,6 @@
 #include "tests/sim/node/registry_world.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace sluice::broker::sim {
 namespace {

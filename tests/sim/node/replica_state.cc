@@ -1,6 +1,6 @@
 #include "tests/sim/node/replica_state.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <map>
 

@@ -1,6 +1,6 @@
 #include "tests/sim/nodes/fleet.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "tests/sim/node/direct_write_choice.h"
 #include "tests/sim/node/replica_state.h"

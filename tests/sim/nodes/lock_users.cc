@@ -1,6 +1,6 @@
 #include "tests/sim/nodes/lock_users.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <memory>

@@ -1,6 +1,6 @@
 #include "tests/sim/nodes/machine.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <utility>
 

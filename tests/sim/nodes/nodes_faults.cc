@@ -1,6 +1,6 @@
 // NodesWorld, while one node is alive and wrong. All partitions must serve again within three seconds, and the status of
 // each node must name the fault. When the fault is over, a random node dies as soon as some status allows that.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // Runs a cluster of whole simulated nodes on many seeds (tests/sim/seeds/seeds.h).
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "tests/sim/nodes/nodes_world.h"

@@ -1,5 +1,5 @@
 // ScaleCluster, the checks of a calm.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <set>

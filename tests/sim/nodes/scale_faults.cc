@@ -1,5 +1,5 @@
 // ScaleWorld, the acts of its nemesis. Each begins when all nodes call the cluster whole. Moves may be under way then.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

@@ -1,5 +1,5 @@
 // Fixed scenarios in clusters of more than three simulated nodes. SLUICE_SIM_FIRST_SEED varies their timing.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>

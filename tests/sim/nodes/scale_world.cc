@@ -1,6 +1,6 @@
 #include "tests/sim/nodes/scale_world.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

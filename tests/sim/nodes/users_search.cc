@@ -1,5 +1,5 @@
 // The search of the console. It must find each record that remains, while leaders change and old records are deleted.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "protocol/base/record_batch.h"
 #include "tests/sim/nodes/users.h"

@@ -1,6 +1,6 @@
 #include "tests/sim/queues/audits.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <set>

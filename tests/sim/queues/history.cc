@@ -2,6 +2,7 @@
 #include "tests/sim/queues/history.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>

@@ -1,5 +1,5 @@
 // History: leases, their outcomes, and the lines of keys.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,7 @@
 #include "tests/sim/queues/witness.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

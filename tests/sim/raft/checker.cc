@@ -1,6 +1,6 @@
 #include "tests/sim/raft/checker.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <functional>
 #include <string_view>

@@ -1,5 +1,5 @@
 // Runs the simulation of the Raft core on many seeds (tests/sim/seeds/seeds.h).
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "tests/sim/raft/sim_cluster.h"

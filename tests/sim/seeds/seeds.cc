@@ -1,6 +1,6 @@
 #include "tests/sim/seeds/seeds.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/time.h>
 #include <unistd.h>
 

@@ -1,7 +1,7 @@
 // Sums the events of many seeds. A simulation in which nothing happens proves nothing.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 #include "tests/sim/stage/stage.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <vector>
 

@@ -1,6 +1,6 @@
 #include "tests/sim/transactions/records.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <charconv>
 #include <set>

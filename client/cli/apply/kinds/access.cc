@@ -1,6 +1,6 @@
 #include "client/cli/apply/kinds/access.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/cli/apply/kinds.h"
 

@@ -1,7 +1,7 @@
 // The section `buckets`. It only describes topics, so `diff` needs no right to read a bucket.
 #include "client/cli/apply/kinds/buckets.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/objects.h>
 
 #include "client/cli/apply/kinds.h"

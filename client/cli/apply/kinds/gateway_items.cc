@@ -1,6 +1,6 @@
 #include "client/cli/apply/kinds/gateway_items.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace sluice::cli::applying {
 namespace {

@@ -1,5 +1,5 @@
 // The section `policies`. Invariant: only `mesh: off` in a file ends a stored `on`, which agents set by themselves.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/cli/apply/kinds.h"
 #include "client/cli/services/policy.h"

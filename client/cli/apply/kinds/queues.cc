@@ -1,5 +1,5 @@
 // The section `queues`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sluice/inspection.h>
 
 #include "broker/core/cluster/cluster_view.h"

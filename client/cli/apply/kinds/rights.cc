@@ -1,6 +1,6 @@
 #include "client/cli/apply/kinds/rights.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

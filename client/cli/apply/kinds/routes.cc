@@ -1,5 +1,5 @@
 // The section `routes`. Its keys are the flags of `sluice gateway route set`.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/cli/apply/kinds.h"
 #include "client/cli/apply/kinds/gateway_items.h"

@@ -1,5 +1,5 @@
 // The section `settings`. Each setting is a thing with the name LAYER/SETTING. Invariant: only an export shows a value.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/core/tables/tables.h"
 #include "client/cli/apply/kinds.h"

@@ -1,6 +1,6 @@
 #include "client/cli/apply/kinds/topic_changes.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/core/topics/telemetry_share.h"
 #include "client/cli/base/set_flag.h"

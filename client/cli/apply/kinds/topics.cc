@@ -1,5 +1,5 @@
 // The section `topics`. The broker's own rules read the settings, so that equal values compare equal.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/core/cluster/cluster_view.h"
 #include "broker/core/topics/telemetry_share.h"

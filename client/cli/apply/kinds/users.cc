@@ -1,5 +1,5 @@
 // The section `users`. Invariant: it never reads, makes or ends a secret, except by deleting its user.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cmath>

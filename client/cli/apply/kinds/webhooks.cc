@@ -1,6 +1,6 @@
 // The section `webhooks`. Invariants: the queue comes before the key, and goes after it. A webhook keeps its salts.
 // A plan shows only the host of a URL, because the rest is often a token.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/cli/apply/kinds.h"
 #include "client/cli/apply/kinds/gateway_items.h"

@@ -1,6 +1,6 @@
 #include "protocol/transport/web/curl/curl_fetcher.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdlib>

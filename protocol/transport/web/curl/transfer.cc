@@ -1,6 +1,6 @@
 #include "protocol/transport/web/curl/transfer.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cerrno>
 #include <system_error>

@@ -6,7 +6,7 @@
 //   hold | release rows | markers    fail (the row under way)                wait MS | failover
 //
 // Transactions time out after 60 s. The nth unused producer id is n. A number reads LEADER EPOCH.COUNT.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <cstdlib>

@@ -1,6 +1,6 @@
 #include "tests/sim/client/gateway/receiver.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "protocol/base/base64.h"
 #include "protocol/sasl/crypto.h"

@@ -1,6 +1,6 @@
 #include "tests/sim/client/gateway/writers.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace sluice::gateway::sim {
 

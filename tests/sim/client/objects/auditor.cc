@@ -1,6 +1,6 @@
 #include "tests/sim/client/objects/auditor.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "client/images/digest.h"
 #include "protocol/platform/object_row.h"
