@@ -130,6 +130,17 @@ def check_includes(path):
     return problems
 
 
+def check_fmt(path: str) -> list[str]:
+    """Debian's fmt accepts includes that later versions refuse."""
+    with open(os.path.join(ROOT, path), encoding="utf-8") as file:
+        text = file.read()
+    if "<fmt/core.h>" in text:
+        return [f"{path}: include <fmt/format.h>, because <fmt/core.h> of fmt 12 lacks fmt::format"]
+    if "fmt::join" in text and "<fmt/ranges.h>" not in text:
+        return [f"{path}: include <fmt/ranges.h>, which has fmt::join since fmt 11"]
+    return []
+
+
 def check_shared_rules(paths: list[str]) -> list[str]:
     shared = set()
     for path in paths:
@@ -143,7 +154,7 @@ def check_shared_rules(paths: list[str]) -> list[str]:
 
 
 def main():
-    problems = [p for path in sources() for p in check_includes(path)] + check_shared_rules(sources()) + check_links(ROOT) + check_budgets(ROOT)
+    problems = [p for path in sources() for p in check_includes(path) + check_fmt(path)] + check_shared_rules(sources()) + check_links(ROOT) + check_budgets(ROOT)
     for problem in problems:
         print(problem, file=sys.stderr)
     print(f"structure: {len(sources())} files, {len(problems)} problems")
