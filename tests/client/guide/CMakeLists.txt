@@ -2,7 +2,7 @@
 # CMakeLists.txt by tests/install.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 # The pages make up one program, the guide, in this order.
-set(guide connecting publishing consuming failures queues threads types memory-topics requests configuration discovery locks transactions key-value objects testing)
+set(guide linking connecting publishing consuming failures queues threads types memory-topics requests configuration discovery locks transactions key-value objects testing)
 list(TRANSFORM guide REPLACE ".+" "${PROJECT_SOURCE_DIR}/docs/develop/\\0.md")
 set(made ${PROJECT_BINARY_DIR}/guide)
 add_custom_command(OUTPUT ${made}/guide.cc ${made}/guide_test.cc ${made}/guide_coroutine.cc ${made}/CMakeLists.txt
