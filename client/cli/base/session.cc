@@ -73,7 +73,7 @@ std::string_view advice_for_cause(ErrorCause cause) {
 }
 
 /// Replaces the library's advice, which is for programs, by advice for people.
-std::string advice_for(const Error& error, std::string_view verb_path) {
+std::string advice_for(const Error& error) {
   if (const std::string_view advice = advice_for_cause(error.cause()); !advice.empty()) return std::string(advice);
   switch (error.code) {
     case ErrorCode::unknown_topic: return "`sluice topic list` shows the topics; `sluice topic create NAME` makes one";
@@ -102,13 +102,8 @@ std::string advice_for(const Error& error, std::string_view verb_path) {
     case ErrorCode::unauthorized:
       return "ask an administrator for the right; `sluice auth status` shows who you are, and what was denied";
     case ErrorCode::invalid_setting: return "`sluice topic describe NAME --settings` lists the settings of a topic";
-    default: break;
+    default: return std::string(error.advice());
   }
-  // The reader has the message already, so a pointer to it is no advice.
-  const std::string_view advice = error.advice();
-  if (advice.empty() || advice == "see the message" || error.code == ErrorCode::invalid_argument)
-    return fmt::format("`{} --help` explains the command", verb_path);
-  return std::string(advice);
 }
 
 /// Whether the packaged broker's socket can be opened, or may be there in a moment.
@@ -241,7 +236,7 @@ std::optional<Client> Session::connect(std::string name, std::string cache_dir) 
 int Session::complain(std::string_view attempt, const Error& error) const {
   if (error.code == ErrorCode::unauthenticated) refused_ = kUnauthenticated;
   if (error.code == ErrorCode::unauthorized) refused_ = kUnauthorized;
-  return complain(error.code, fmt::format("{}: {}", attempt, error.message), advice_for(error, verb_path));
+  return complain(error.code, fmt::format("{}: {}", attempt, error.message), advice_for(error));
 }
 
 int Session::complain(ErrorCode code, std::string_view problem, std::string_view advice) const {
@@ -259,7 +254,12 @@ int Session::misused(std::string_view problem, std::string_view advice) const {
   return kUsage;
 }
 
-void Session::report(const Complaint& complaint) const { say(complaint_lines(complaint, options.json)); }
+void Session::report(const Complaint& complaint) const {
+  const std::string help = fmt::format("`{} --help` explains the command", verb_path);
+  say(complaint_lines(
+      {complaint.code, complaint.problem, complaint.advice.empty() ? help : complaint.advice, complaint.broker},
+      options.json));
+}
 
 int Session::done(std::string_view text) const {
   if (!options.json) return write(text);
