@@ -26,7 +26,8 @@ export function useFilterForm<Name extends string>(names: readonly Name[]): Filt
   useEffect(() => setFields(asked), [address]);
   const ask = (typed: Filter<Name>): void => {
     const wanted = filterOf((name) => typed[name]);
-    JSON.stringify(wanted) === address ? setRepeats(repeats + 1) : (location.hash = hrefWith({ ...wanted, offset: null }));
+    if (JSON.stringify(wanted) === address) setRepeats(repeats + 1);
+    else location.hash = hrefWith({ ...wanted, offset: null });
   };
   return {
     asked,
