@@ -84,15 +84,20 @@ struct Invocation::Impl {
   std::atomic<bool> answered{false};
   std::weak_ptr<Responder::Impl> counted_by;  ///< for its max_in_flight
   std::atomic<int> holders{1};                ///< its Invocation, and a running handler that will return an outcome
-  std::optional<Result<void>> outcome;
+  std::optional<Result<Reply>> outcome;
 
   /// The last holder answers, if the program has not.
   void release() {
     if (--holders != 0 || answered) return;
     if (!outcome) return fail(kNotAnswered, "the service let the request go without an answer");
-    if (*outcome) return answer({}, {});
+    if (*outcome) return succeed((*outcome)->body, (*outcome)->headers);
     const Error& error = outcome->error();
     fail(error.service_code != 0 ? error.service_code : kNotAnswered, error.message);
+  }
+  void succeed(std::string_view with, const std::vector<OwnedHeader>& its_headers) {
+    pb::Reply reply;
+    fill_headers(reply, its_headers);
+    answer(std::move(reply), with);
   }
   void fail(std::int32_t code, std::string_view message) {
     pb::Reply refusal;
@@ -150,10 +155,7 @@ std::string_view Invocation::caller() const {
 }
 std::chrono::milliseconds Invocation::time_left() const { return impl_ ? impl_->left : std::chrono::milliseconds(0); }
 void Invocation::reply(std::string_view body, std::vector<OwnedHeader> headers) const {
-  if (!impl_) return;
-  pb::Reply reply;
-  fill_headers(reply, headers);
-  impl_->answer(std::move(reply), body);
+  if (impl_) impl_->succeed(body, headers);
 }
 void Invocation::fail(std::int32_t code, std::string_view message) const {
   if (impl_) impl_->fail(code, message);
@@ -340,7 +342,7 @@ void Responder::Impl::handle(const std::shared_ptr<Invocation::Impl>& request, S
       return Invocation(request).fail(kOverloaded, "the service had no time for the request");
   }
   const auto call = [&] {
-    Result<void> outcome = handler.function(Invocation(request));
+    Result<Reply> outcome = handler.function(Invocation(request));
     if (handler.returns_outcome) request->outcome = std::move(outcome);
   };
   if (handler.returns_outcome) ++request->holders;

@@ -104,11 +104,12 @@ void ProducerOutcomes::fail(const Topic& topic, std::span<const ProducerBuffer::
 /// Messages failed, and the program asked to hear of none of them. flush() and the log say so, and close() counts them.
 void ProducerOutcomes::complain(const Topic& topic, std::size_t messages, std::uint64_t generation,
                                 const Error& error) {
-  if (context_.transaction) return context_.transaction->failed(error);
+  const auto with_topic = [&] {
+    return error.with_message(fmt::format("a message for '{}' has failed: {}", topic.name, error.message));
+  };
+  if (context_.transaction) return context_.transaction->failed(with_topic());
   if (messages == 0 || error.code == ErrorCode::dropped) return;  // which is what WhenFull::drop_oldest asks for
-  if (!failures_.contains(generation))
-    failures_.emplace(generation,
-                      error.with_message(fmt::format("a message for '{}' has failed: {}", topic.name, error.message)));
+  if (!failures_.contains(generation)) failures_.emplace(generation, with_topic());
   untold_ += messages;
   unlogged_ += messages;
   if (complaints_.take(context_.now()))

@@ -128,7 +128,7 @@ class Client {
                                                   sluice_transactions::AnyProcessHandler handler,
                                                   std::chrono::milliseconds timeout = {}) const;
   /// Works on the jobs of a queue (sluice/worker.h), which the first worker creates. Up to `parallel` threads, and at most
-  /// 1,024, call `handler(const Job&)`, which may block. If it has given the job no outcome, its Result<void> decides:
+  /// 1,024, call `handler(const Job&)`, which may block. If it has given the job no outcome, its Result decides:
   /// `{}` is done(), and an Error or an exception is retry(). A handler that returns nothing must give the outcome itself.
   /// It may take the Job by value, and do that later. Without a handler, Worker::next() returns the jobs.
   /// Errors: invalid_argument, unknown_topic, not_found (without `create`), name_taken, limit_reached, unauthorized,
@@ -141,8 +141,8 @@ class Client {
   Pending<Reply> request(Request request, std::chrono::milliseconds timeout = {}) const;
   /// Answers requests on a subject, which other responders may serve too. `handler(const Invocation&)` runs on the
   /// library's thread, unless the service has workers. It may take the Invocation by value, and answer later.
-  /// If the Invocation ends without an answer, the handler's Result<void> is the answer: an empty reply, or the Error
-  /// with its `service_code`, which is 500 by default.
+  /// If the Invocation ends without an answer, the handler's return value is the answer: a text, a Reply, or any Result.
+  /// The caller gets an Error with its `service_code`, which is 500 by default.
   /// The call completes when the node has accepted the service. Errors: invalid_argument, limit_reached.
   Pending<Responder> serve(ServeOptions options, sluice_detail::AnyRequestHandler handler,
                            std::chrono::milliseconds timeout = {}) const;

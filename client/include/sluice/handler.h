@@ -1,7 +1,7 @@
 // The one form of all handlers: those of Client::subscribe(), work(), process() and serve().
 //
-// A handler is any function object, also one that can't be copied. It may return Result<void> as its outcome: `{}` if
-// it has done its work, or an Error. Or it returns nothing. Each call says what follows from that.
+// A handler is any function object, also one that can't be copied. It may return any Result as its outcome: a value or
+// `{}` if it has done its work, or an Error. Or it returns nothing. Each call says what follows from that.
 #pragma once
 
 #include <sluice/callback.h>
@@ -14,9 +14,26 @@ namespace sluice::sluice_detail {
 
 enum class HandlerOf : std::uint8_t { subscribe, work, process, serve };
 
+template <class T>
+inline constexpr bool kIsResult = false;
+template <class T>
+inline constexpr bool kIsResult<Result<T>> = true;
+
+/// Says which values of a handler a call uses. Most calls need only its success.
+template <HandlerOf call>
+struct HandlerValues {
+  using Outcome = Result<void>;
+  template <class T>
+  static constexpr bool kUses = false;
+  static Outcome success(const auto&...) { return {}; }
+};
+
 /// Holds a handler, or none. It takes any argument, so that a wrong one gets a single line from the compiler.
 template <HandlerOf call, class... Args>
 struct AnyHandler {
+  using Values = HandlerValues<call>;
+  using Outcome = typename Values::Outcome;
+
   AnyHandler() = default;
   AnyHandler(std::nullptr_t) {}
   template <class F>
@@ -30,25 +47,37 @@ struct AnyHandler {
   }
   explicit operator bool() const { return static_cast<bool>(function); }
 
-  Callback<Result<void>(Args...)> function;
+  Callback<Outcome(Args...)> function;
   bool returns_outcome = false;
 
  private:
   template <class F, class... Passed>
   void hold(F& handler) {
-    using Returned = std::invoke_result_t<F&, Passed...>;
-    constexpr bool kIsOutcome = std::is_convertible_v<Returned, Result<void>>;
+    using Returned = std::decay_t<std::invoke_result_t<F&, Passed...>>;
+    constexpr bool kIsOutcome =
+        kIsResult<Returned> || std::is_same_v<Returned, Error> || Values::template kUses<Returned>;
     require<F, kIsOutcome || std::is_void_v<Returned> || call == HandlerOf::serve>();  // serve() ignores other values
     if (is_no_function(handler)) return;
     returns_outcome = kIsOutcome;
-    function = [held = std::move(handler)](Args&&... args) mutable -> Result<void> {
+    function = [held = std::move(handler)](Args&&... args) mutable -> Outcome {
       if constexpr (kIsOutcome) {
-        return held(static_cast<Passed>(args)...);
+        return outcome_of(held(static_cast<Passed>(args)...));
       } else {
         static_cast<void>(held(static_cast<Passed>(args)...));
-        return {};
+        return Values::success();
       }
     };
+  }
+  template <class Returned>
+  static Outcome outcome_of(Returned returned) {
+    if constexpr (std::is_same_v<Returned, Outcome> || std::is_same_v<Returned, Error>)
+      return returned;
+    else if constexpr (std::is_same_v<Returned, Result<void>>)
+      return returned ? Values::success() : returned.error();
+    else if constexpr (kIsResult<Returned>)
+      return returned ? Values::success(std::move(*returned)) : returned.error();
+    else
+      return Values::success(std::move(returned));
   }
   template <class F, bool fits>
   static void require() {

@@ -80,8 +80,27 @@ struct ServeOptions {
 using Handler = std::function<void(Invocation)>;
 
 namespace sluice_detail {
+/// A text or a Reply is the answer. Any other success is an empty one.
+template <>
+struct HandlerValues<HandlerOf::serve> {
+  using Outcome = Result<Reply>;
+  template <class T>
+  static constexpr bool kUses = std::is_same_v<T, Reply> || std::is_same_v<T, std::string> ||
+                                std::is_same_v<T, std::string_view> || std::is_same_v<T, const char*>;
+  template <class T = Reply>
+  static Outcome success([[maybe_unused]] T value = {}) {
+    if constexpr (std::is_same_v<T, Reply>)
+      return value;
+    else if constexpr (std::is_same_v<T, const char*>)
+      return Reply{value != nullptr ? value : ""};
+    else if constexpr (kUses<T>)
+      return Reply{std::string(std::move(value))};
+    else
+      return Reply();
+  }
+};
 using AnyRequestHandler = AnyHandler<HandlerOf::serve, Invocation>;
-}
+}  // namespace sluice_detail
 
 /// A service. It continues after a lost connection. Copies are handles of one service. If there are none, the service
 /// continues until the client closes. The client then waits until the service has answered the requests that it has.

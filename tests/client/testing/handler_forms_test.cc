@@ -90,6 +90,29 @@ TEST_F(HandlerForms, TheResultAnswersARequestThatHasNoAnswer) {
   EXPECT_FALSE(client_.serve({.subject = "none"}, Handler()).get());
 }
 
+TEST_F(HandlerForms, AReturnedTextOrReplyIsTheAnswer) {
+  const auto ask = [this](const char* subject) { return client_.request({.subject = subject}).get(); };
+  ASSERT_TRUE(client_.serve({.subject = "literal"}, [](Invocation) { return "240"; }).get());
+  ASSERT_TRUE(client_.serve({.subject = "result"}, [](const Invocation&) { return Result<std::string>("240"); }).get());
+  ASSERT_TRUE(
+      client_.serve({.subject = "proxy", .workers = 1}, [ask](const Invocation&) { return ask("result"); }).get());
+  for (const char* subject : {"literal", "result", "proxy"})
+    EXPECT_EQ(ask(subject).value_or({}).body, "240") << subject;
+  client_.close();
+}
+
+TEST_F(HandlerForms, ARefusedOutputBringsItsRecordAgainAndNamesItsTopic) {
+  ASSERT_TRUE(client_.admin().create_topic({.name = "status", .settings = {{"cleanup.policy", "compact"}}}).get());
+  producer_.publish("orders", "one").get().value();
+  const auto publish = [this](const Record&) { return producer_.publish("status", "no key").get(); };
+  const auto send = [](const Record&, Transaction& out) { out.send("status", "no key"); };
+  ASSERT_TRUE(client_.subscribe({.topics = {"orders"}, .from = Position::start()}, publish).get());
+  ASSERT_TRUE(client_.process({.topics = {"orders"}, .group = "g"}, send).get());
+  EXPECT_TRUE(
+      comes_true([&] { return lines_with("attempt 2 has failed") > 0 && lines_with("a message for 'status'") > 0; }));
+  client_.close();
+}
+
 TEST_F(HandlerForms, TheirThreadsHaveTheSignalMaskOfTheProgram) {
   producer_.publish("orders", "one").get().value();
   std::atomic<int> calls = 0;
