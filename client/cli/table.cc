@@ -55,7 +55,9 @@ Command whole_table(Session& session) {
                   {"--list", "topic list"},   {"list", "topic list"},   {"ls", "topic list"},
                   {"-G", "consume --group"},  {"version", "--version"}, {"lock list", "session list"},
                   {"lock ls", "session list"}};
-  root.foreign = {{"-X", "--broker HOST:PORT names the broker, and other settings are not needed"},
+  root.foreign = {{"-X",
+                   "--broker HOST:PORT names the broker, and --help lists the other flags; keys always get their "
+                   "partitions as with partitioner=murmur2_random"},
                   {"-Q", "`sluice consume TOPIC --from @TIME --count 1 --format '%p %o\\n'` finds an offset by time"},
                   {"route", "`sluice gateway route` works with paths, and `sluice service split` with versions"},
                   {"server", "`sluice status` tells how the broker is"},

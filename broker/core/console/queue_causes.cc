@@ -128,8 +128,11 @@ struct QueueCauseList {
                        queue.workers == 0 ? "is there" : "takes those in " + jobs.without_worker,
                        phrase::duration(jobs.oldest_unattended_ms)),
            fmt::format("Start a worker, or look at its log. {} is for a queue that nobody needs, and {} for one whose "
-                       "workers run only now and then.",
-                       command("delete"), command("mute")),
+                       "workers run only now and then.{}",
+                       command("delete"), command("mute"),
+                       queue.workers == 0 ? ""
+                                          : " " + command("set", "--remove-topic TOPIC") +
+                                                " drops a topic that was added by mistake."),
            {},
            jobs.oldest_unattended_ms >= kLongStallMs});
     else if (stalled_ms() >= tolerated_stall_ms() && !has_stopped_reading() && !has("unreadable") && !has("failing"))

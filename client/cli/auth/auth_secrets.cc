@@ -229,8 +229,11 @@ int hand_out(Session& session, const SecretOptions& given, const std::string& na
     return writes;
   };
   const auto written = auth->change(prefixes, whole_plan, given.dry_run);
-  if (!written && written.error().code == ErrorCode::name_taken && session.options.if_missing)
+  if (!written && written.error().code == ErrorCode::name_taken && session.options.if_missing) {
+    session.note(
+        fmt::format("the secret of '{0}' is not printed again; `sluice auth user rotate {0}` makes a new one", name));
     return session.skipped(name);
+  }
   if (!written)
     return written.error().code == ErrorCode::cancelled ? kFailed : complain_of_auth(session, attempt, written.error());
   for (const std::string& role : given.roles) warn_if_without_rules(session, role, rules);

@@ -35,7 +35,7 @@ BrokerChoice broker_choice(std::string_view named, std::string source) {
   if (const native::BrokerForm form = native::form_of_broker(named); form != native::BrokerForm::address) {
     chosen.addresses.emplace_back(named);
     const auto line = native::parse_connection_line(named);
-    chosen.text = line ? (line->user.empty() ? "" : line->user + "@") + with_port(line->address)
+    chosen.text = line ? (line->user.empty() ? "" : line->user + "@") + broker_choice(line->address, {}).text
                   : form == native::BrokerForm::line ? "a wrong connection line"
                                                      : native::without_secrets(named);
     return chosen;

@@ -306,7 +306,7 @@ void ConnectionNotes::look(Progress& progress) {
     session_.note(text);
   };
   if (went && !std::exchange(lost_, true)) tell("the connection is lost; it goes on as soon as there is one again");
-  if (lost_ && counts.connections != 0) {
+  if (lost_ && counts.connections != 0 && counts.connects > counts.disconnects) {  // a node has answered
     lost_ = false;
     tell("connected again");
   }

@@ -64,6 +64,7 @@ Command produce_verb(Session& session) {
                     "copy a topic, keys and headers too"}};
   verb.aliases = {{"-l", "--file"}, {"-q", ""}};
   verb.foreign = {{"--property", "--key-delimiter says what stands between key and value: --key-delimiter :"},
+                  {"-c", "all lines are published; `head -n COUNT FILE | sluice produce TOPIC` takes the first ones"},
                   {"-D", "each line is a record; --format json takes values with line feeds in them"},
                   {"--output", "--format says how the input is read"}};
   verb.instead =

@@ -2,12 +2,14 @@
 import json
 import re
 import shlex
+import socket
+import subprocess
 import termios
 import time
 from typing import Any
 
 from broker import wait_until
-from cli import CliTest, Done, OnTerminal
+from cli import CliTest, Done, OnTerminal, binary
 
 
 class HabitTest(CliTest):
@@ -28,6 +30,31 @@ class Input(HabitTest):
         records = self.type("consume t --json").out
         self.assertEqual(self.type("produce t --format json", given=records).err, "")
         self.assertIn("--format json", self.type("produce t --json", given=records).err)
+
+    def test_a_user_that_exists_gets_no_second_secret(self) -> None:
+        self.type("auth user create app --if-missing")
+        again = self.type("auth user create app --if-missing")
+        self.assertEqual(again.out, b"")
+        self.assertIn("auth user rotate app", again.err)
+
+    def test_an_error_names_all_addresses_of_a_connection_string(self) -> None:
+        both = f"{self.broker_text()},{self.broker_text()}"
+        self.assertIn(f"broker: {both}\n", self.run_cli("consume", "missing", "--broker", f"sluice://{both}").err)
+
+    def test_a_port_that_only_accepts_is_no_broker(self) -> None:
+        writer = self.enterContext(subprocess.Popen([binary(), "produce", "t"], stdin=subprocess.PIPE, stderr=subprocess.PIPE, env=self.environment(), bufsize=0))
+        self.addCleanup(writer.kill)
+        assert writer.stdin
+        writer.stdin.write(b"one\n")
+        wait_until(lambda: self.type("consume t").lines() == ["one"], "the command is connected")
+        self.node.kill()
+        with socket.create_server(("127.0.0.1", self.node.native_port)) as silent:
+            silent.settimeout(60)
+            for _ in range(2):  # the second attempt comes when the first has timed out
+                self.enterContext(silent.accept()[0])
+            said = writer.communicate(timeout=60)[1]
+        self.assertIn(b"the connection is lost", said)
+        self.assertNotIn(b"connected again", said)
 
     def test_a_value_may_be_the_name_of_a_verb(self) -> None:
         self.type("produce t status")
