@@ -339,9 +339,13 @@ CloseReport Client::Impl::close(std::chrono::milliseconds timeout) {
   CloseReport report;
   const bool here = core->runtime->here();
   std::optional<CallsBack> another;
+  const auto deadline = std::chrono::steady_clock::now() + std::min(timeout, kLongest);
+  // Commits and releases get some time in any case, because other programs wait for them.
+  const auto time_to_leave = [deadline, least = std::max(std::min(timeout, kLongest) / 10, Millis(1))] {
+    return std::max(std::chrono::duration_cast<Millis>(deadline - std::chrono::steady_clock::now()), least);
+  };
   if (!here) {
     another.emplace(nullptr);
-    const auto deadline = std::chrono::steady_clock::now() + std::min(timeout, kLongest);
     finish_records(*core, subscribers, std::min(timeout, kLongest));
     timeout = std::chrono::duration_cast<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
     std::vector<Pending<void>> leaving;
@@ -370,15 +374,14 @@ CloseReport Client::Impl::close(std::chrono::milliseconds timeout) {
     std::vector<Pending<void>> leaving;
     for (auto& subscriber : subscribers) {
       if (!subscriber->is_member()) continue;
-      core->post([subscriber, timeout, done = leaving.emplace_back().finisher()] {
-        subscriber->close([subscriber, done] { done(subscriber->last_commit()); },
-                          std::max(timeout, std::chrono::milliseconds(1)));
+      core->post([subscriber, limit = time_to_leave(), done = leaving.emplace_back().finisher()] {
+        subscriber->close([subscriber, done] { done(subscriber->last_commit()); }, limit);
       });
     }
     for (auto& pending : leaving)
       if (const auto left = pending.get(); !left) core->fail_run(left.error());
   }
-  release_locks(*core, timeout, !here);  // the work that they protect has ended
+  release_locks(*core, time_to_leave(), !here);  // the work that they protect has ended
   Pending<void> over;
   core->post([core = core, producers, subscribers, responders, registrations, done = over.finisher()]() mutable {
     {

@@ -117,7 +117,7 @@ struct Subscriber::Impl final : ClusterObserver,
 
   // subscriber_ending.cc
   void end(Error why) override;
-  void unsubscribe(UniqueFunction<void()> done, std::chrono::milliseconds limit);
+  void unsubscribe(UniqueFunction<void()> done, SteadyTime deadline);
   void leave();
   void unsubscribed() override { closed(); }
   void closed();

@@ -47,17 +47,16 @@ void Subscriber::Impl::close(UniqueFunction<void()> done, std::chrono::milliseco
   halt_handlers();
   poller_.when_idle(core->limit(limit),
                     [self = shared_from_this(), done = std::move(done), limit](const Result<void>&) mutable {
-                      self->unsubscribe(std::move(done), limit);
+                      self->unsubscribe(std::move(done), self->core->deadline(limit));
                     });
 }
 
-void Subscriber::Impl::unsubscribe(UniqueFunction<void()> done, std::chrono::milliseconds limit) {
+void Subscriber::Impl::unsubscribe(UniqueFunction<void()> done, SteadyTime deadline) {
   if (group_ && !group_->is_gone()) {
-    group_->when_gone([self = shared_from_this(), done = std::move(done), limit]() mutable {
-      self->unsubscribe(std::move(done), limit);
+    group_->when_gone([self = shared_from_this(), done = std::move(done), deadline]() mutable {
+      self->unsubscribe(std::move(done), deadline);
     });
-    core->runtime->clock().call_after(Nanos(core->limit(limit)),
-                                      [self = shared_from_this()] { self->group_->left_group(); });
+    core->runtime->clock().call_at(deadline, [self = shared_from_this()] { self->group_->left_group(); });
     return group_->leave_group();
   }
   closing_.push_back(std::move(done));
@@ -72,7 +71,7 @@ void Subscriber::Impl::unsubscribe(UniqueFunction<void()> done, std::chrono::mil
     if (!open && !claims_.owes_claimed()) return closed();
     if (!open) cluster_changed();  // subscribes once more, to give records back
   }
-  core->runtime->clock().call_after(Nanos(core->limit(limit)), [weak = weak_from_this()] {
+  core->runtime->clock().call_at(deadline, [weak = weak_from_this()] {
     if (const auto self = weak.lock(); self && !self->closing_.empty()) self->closed();
   });
 }

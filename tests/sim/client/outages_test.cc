@@ -47,6 +47,19 @@ TEST_F(ClientOutages, OnlyARegistrationThatIsDroppedAtOnceWarns) {
   EXPECT_NE(lines->find("its Registration was destroyed"), std::string::npos);
 }
 
+TEST_F(ClientOutages, TheStepsOfAClosingMemberShareOneTimeout) {
+  add_nodes(1);
+  create("t", 1);
+  const Process& process =
+      processes_.emplace_back(scheduler_, network_, 9, ClientOptions{.brokers = {"machine-1:4150"}, .timeout = 2s});
+  const Subscriber member = *outcome_of(process.client.subscribe({.topics = {"t"}, .group = "g"}));
+  run_for(1s);
+  network_.block(process.owner(), machine(NodeId(1)).owner());
+  const SteadyTime begun = scheduler_.now();
+  (void)outcome_of(member.close());
+  EXPECT_LT(scheduler_.now() - begun, 2'100ms);
+}
+
 TEST_F(ClientOutages, AClosingMemberGivesItsClaimBackAfterTwoChangesOfLeader) {
   settings_.cluster_hand_back_ms = 10'000;  // only the test moves the leader
   grow_to(3);
