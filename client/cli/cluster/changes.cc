@@ -33,6 +33,7 @@ std::string changes_json(const std::vector<broker::Change>& changes) {
                    {"kind", one.kind},
                    {"subject", one.subject},
                    {"text", one.text()},
+                   {"summary", broker::summary_of(one)},
                    {"before", value(one.before)},
                    {"after", value(one.after)},
                    {"knows_before", one.knows_before},

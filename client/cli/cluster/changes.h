@@ -3,7 +3,7 @@
 
 #include <functional>
 
-#include "broker/core/console/changes.h"
+#include "broker/core/console/change_summary.h"
 #include "client/cli/base/session.h"
 
 namespace sluice::cli {
