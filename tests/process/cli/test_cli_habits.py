@@ -32,8 +32,8 @@ class Input(HabitTest):
         self.assertIn("--format json", self.type("produce t --json", given=records).err)
 
     def test_a_user_that_exists_gets_no_second_secret(self) -> None:
-        self.type("auth user create app --if-missing")
-        again = self.type("auth user create app --if-missing")
+        self.type(f"auth user create app --if-missing --broker {self.node.data}")
+        again = self.type(f"auth user create app --if-missing --broker {self.node.data}")
         self.assertEqual(again.out, b"")
         self.assertIn("auth user rotate app", again.err)
 
