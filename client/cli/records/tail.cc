@@ -110,7 +110,8 @@ void write_tail(Reading& reading, const Batch& batch, const Terminal& terminal, 
       reading.output().written();
       reading.count(record);
     }
-    if (left > 0 && --left == 0) return;
+    if (left <= 0) continue;
+    if (--left == 0) return;
   }
 }
 
