@@ -31,14 +31,19 @@ unlisted_skips() {  # LOG
   return 1
 }
 
-# Runs the stages of the table whose folders have changed since the commit, and names the others.
-chosen_stages() {  # TABLE COMMIT
+# Prints the commit at which a stage has passed: that of its own line `STAGE COMMIT`, or else the one for all stages.
+checked_commit() {  # FILE STAGE
+  awk -v stage="$2" '/^#/ { next } NF == 1 { all = $1 } NF == 2 && $1 == stage { own = $2 } END { print own != "" ? own : all }' "$1"
+}
+
+# Runs the stages of the table whose folders have changed since they passed, and names the others.
+chosen_stages() {  # TABLE CHECKED_FILE
   local line name command folders lines
   mapfile -t lines < <(grep -v -e '^#' -e '^$' "$1" | sed 's/ *| */|/g')
   for line in "${lines[@]}"; do
     IFS='|' read -r name command folders <<<"$line"
     # shellcheck disable=SC2086 # they are lists of words
-    if git diff --quiet "$2" -- $folders; then
+    if git diff --quiet "$(checked_commit "$2" "$name")" -- $folders; then
       stage_times+=("   left out  $name, because its folders are unchanged: $command")
     else
       stage "$name: $command" $command

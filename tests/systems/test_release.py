@@ -62,9 +62,18 @@ class Release(unittest.TestCase):
     def test_ci_runs_the_stages_of_changed_folders_and_names_the_others(self):
         (self.root / "table").write_text("# name | command | folders\nbrowser | ./dev test console | dev web\nfaults  | ./dev faults 1 | log\n")
         (self.root / "web/page").write_text("changed")
-        self.assertEqual(self.run_script("bash", "-ec", ". scripts/stages.sh; chosen_stages table HEAD; end_of_stages"), 0)
+        (self.root / "checked").write_text("# a comment\nHEAD\n")
+        self.assertEqual(self.run_script("bash", "-ec", ". scripts/stages.sh; chosen_stages table checked; end_of_stages"), 0)
         self.assertEqual(self.calls, ["./dev test console"])
         self.assertIn("left out  faults", self.output)
+
+    def test_a_stage_that_has_passed_later_counts_from_its_own_commit(self):
+        (self.root / "table").write_text("browser | ./dev test console | web\nshop | ./dev test shop | web\n")
+        (self.root / "web/page").write_text("changed")
+        self.git("commit -qam later")
+        (self.root / "checked").write_text("HEAD~\nbrowser HEAD\n")
+        self.assertEqual(self.run_script("bash", "-ec", ". scripts/stages.sh; chosen_stages table checked; end_of_stages"), 0)
+        self.assertEqual(self.calls, ["./dev test shop"])
 
     def test_a_failed_stage_is_named_and_the_later_ones_still_run(self):
         self.assertEqual(self.release(broken="./dev test released"), 1)
