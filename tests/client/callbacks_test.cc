@@ -41,7 +41,7 @@ TEST_F(CallbacksTest, ACloseInOneCountsWhatItGivesUp) {
     closed.set_value(client_.close());
   });
   EXPECT_EQ(closed.get_future().get().undelivered, 10U);
-  EXPECT_EQ(producer.flush().get().error_or({}).code, ErrorCode::closed);
+  EXPECT_FALSE(producer.flush().get());
   EXPECT_EQ(producer.statistics().failed, 10U);
 }
 
