@@ -107,7 +107,8 @@ class GroupLog final : private RaftOutput {
   LogIndex newest_configuration_index() const { return raft_.newest_configuration_index(); }
   /// Whether other nodes have replicas, as voters or as standbys.
   bool replicated() const { return members().size() != 1; }
-  /// Leader only. A replica is in sync if it knows the members, lacks few entries and bytes, and was heard within this time.
+  /// Only the leader knows who is in sync.
+  /// A replica is in sync if it knows the members, lacks few entries and bytes, and was heard within this time.
   GroupReplicas replicas(Millis heard_within) const;
   /// These two are for the leader. nullopt: the follower has not answered yet.
   std::optional<LogIndex> acknowledged_by(NodeId follower) const { return raft_.acknowledged_by(follower); }

@@ -151,7 +151,8 @@ GroupReplicas GroupLog::replicas(Millis heard_within) const {
            has >= std::max(raft_.configuration_index(), in_sync_from_) &&
            has.plus(context_.raft_options.max_uncommitted_entries) >= last_index() && !needs_copy(has);
   };
-  RaftConfiguration servers = members();
+  // After a crash, a replica applies its last changes only once it has a leader. But they decide the election already.
+  RaftConfiguration servers = leads() ? members() : raft_.newest_configuration();
   std::ranges::sort(servers, {}, &RaftServer::id);
   GroupReplicas replicas;
   for (const RaftServer& server : servers) {

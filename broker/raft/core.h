@@ -71,6 +71,9 @@ class RaftGroup::Core {
   const std::optional<SnapshotMeta>& checkpoint() const { return snapshot_; }
   const RaftConfiguration& configuration() const;
   LogIndex configuration_index() const;
+  const RaftConfiguration& newest_configuration() const {
+    return configurations_.latest() == nullptr ? configuration() : configurations_.latest()->configuration;
+  }
   LogIndex newest_configuration_index() const {
     return configurations_.latest() == nullptr ? LogIndex() : configurations_.latest()->index;
   }

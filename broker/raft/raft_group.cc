@@ -50,6 +50,7 @@ bool RaftGroup::has_entry(LogIndex index, Term term) const { return core_->has_e
 const std::optional<SnapshotMeta>& RaftGroup::checkpoint() const { return core_->checkpoint(); }
 const RaftConfiguration& RaftGroup::configuration() const { return core_->configuration(); }
 LogIndex RaftGroup::configuration_index() const { return core_->configuration_index(); }
+const RaftConfiguration& RaftGroup::newest_configuration() const { return core_->newest_configuration(); }
 LogIndex RaftGroup::newest_configuration_index() const { return core_->newest_configuration_index(); }
 std::optional<LogIndex> RaftGroup::only_voter_since() const { return core_->only_voter_since(); }
 RaftGroupId RaftGroup::group() const { return core_->group(); }

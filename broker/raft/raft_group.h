@@ -231,7 +231,8 @@ class RaftGroup {
   const std::optional<SnapshotMeta>& checkpoint() const;
   const RaftConfiguration& configuration() const;  ///< the latest committed one, as of applied(); checkpoints hold it
   LogIndex configuration_index() const;
-  /// The index of the last configuration in the log, which may not be committed; 0: there is none.
+  /// The last configuration in the log, which may not be committed. Its index is 0 if there is none.
+  const RaftConfiguration& newest_configuration() const;
   LogIndex newest_configuration_index() const;
   /// The index of the newest configuration, if this replica is its only voter.
   std::optional<LogIndex> only_voter_since() const;

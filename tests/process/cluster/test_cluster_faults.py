@@ -178,6 +178,7 @@ class Copies(NodesTest):
         status = self.status(nodes[0])
         self.assertEqual([(node["id"], node["state"]) for node in status["nodes"]], [(1, "up"), (2, "down"), (3, "down")])
         self.assertEqual(status["nodes"][2]["address"], self.peer_address(3))
+        self.assertEqual([node["votes"] for node in status["nodes"]], [status["groups"]] * 3)
         self.assertGreater(status["groups_without_leader"], 0)
 
     def test_a_member_that_has_stopped_cleanly_serves_nobody_without_a_majority(self):
