@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include <bit>
+#include <cstdlib>
 #include <limits>
 
 #include "protocol/base/utf8.h"
@@ -89,11 +91,23 @@ ProducerBuffer::Topic& ProducerBuffer::topic_of(std::string_view name) {
   return *(last_topic_ = topic.get());
 }
 
+/// Without acknowledgements, nobody learns which batch a node has refused for a timestamp. So messages only share a
+/// batch if their distances from the clock have the same direction and order of magnitude.
+std::int8_t ProducerBuffer::remoteness_of(const Message& message) const {
+  constexpr std::int64_t kNearMs = 60'000;
+  if (message.timestamp_ms < 0 || options_.acks != Acks::none) return 0;
+  const std::int64_t ahead = (message.timestamp_ms - context_.core->runtime->wall_ms()) / kNearMs;
+  const auto magnitude = static_cast<int>(std::bit_width(static_cast<std::uint64_t>(std::abs(ahead))));
+  return static_cast<std::int8_t>(ahead < 0 ? -magnitude : magnitude);
+}
+
 void ProducerBuffer::put(Topic& topic, const Message& message, std::int64_t timestamp_ms, std::uint64_t tag,
                          std::uint64_t generation, Call call) {
   Partition& partition = *topic.partitions[static_cast<std::size_t>(choose(topic, message))];
+  const std::int8_t remoteness = remoteness_of(message);
   const bool fits =
       !partition.waiting.empty() && partition.waiting.back()->is_open() &&
+      partition.waiting.back()->remoteness == remoteness &&
       partition.waiting.back()->bytes() + OutgoingBatch::most_bytes(message) <= std::min(most_batch_, topic.most_batch);
   if (!fits) {
     const bool sticky = partition.index == topic.sticky;
@@ -111,6 +125,7 @@ void ProducerBuffer::put(Topic& topic, const Message& message, std::int64_t time
     }
     batch->number = ++last_number_;
     batch->generation = generation;
+    batch->remoteness = remoteness;
     begun(generation);
     partition.waiting.push_back(std::move(batch));
   }

@@ -137,6 +137,7 @@ class ProducerBuffer {
     return buffered_ != 0 && buffered_ + bytes > options_.buffer_bytes;
   }
   Topic& topic_of(std::string_view name) REQUIRES(mutex_);
+  std::int8_t remoteness_of(const Message& message) const;
   void put(Topic& topic, const Message& message, std::int64_t timestamp_ms, std::uint64_t tag, std::uint64_t generation,
            Call call) REQUIRES(mutex_);
   void put_conditional(Topic& topic, const Message& first, OutgoingBatchPtr batch, std::uint64_t generation, Call call)

@@ -65,6 +65,7 @@ class OutgoingBatch {
   bool outstanding = false;      ///< an answer is waited for
   bool charged = true;           ///< its bytes count as buffered
   bool overtaken = false;        ///< a later batch was acknowledged before it
+  std::int8_t remoteness = 0;    ///< ProducerBuffer::remoteness_of() each of its messages
   std::uint32_t attempts = 0;
   std::optional<Error> refusal;  ///< of its last attempt, if one of its messages may be the cause
 

@@ -103,6 +103,15 @@ TEST_F(BadMessages, AKeylessOneFailsAloneWithoutAcknowledgements) {
   EXPECT_EQ(stored().size(), 2U);
 }
 
+TEST_F(BadMessages, OneFromTheFutureIsDroppedAloneWithoutAcknowledgements) {
+  const Producer producer = client().producer({.acks = Acks::none});
+  for (int number = 0; number < 100; ++number)
+    send(producer, number, number == 50 ? std::optional(ErrorCode::invalid_timestamp) : std::nullopt);
+  ASSERT_TRUE(outcome_of(producer.flush()));
+  EXPECT_EQ(stored().size(), 99U);
+  EXPECT_EQ(producer.statistics().batches, 3U);
+}
+
 TEST_F(BadMessages, NoneIsStoredTwiceOrDeniedFalselyThroughCrashes) {
   const Producer producer = client().producer({.batch_bytes = 400});
   for (int number = 0; number < 2'000; ++number) {
