@@ -4,7 +4,7 @@ sluice_library(sluice_cli LEVEL plain PCH client FILES *.cc */*.cc apply/kinds E
   DEPENDS sluice_agent sluice_client sluice_figures PRIVATE sluice_native sluice_sasl CLI11::CLI11 nlohmann_json::nlohmann_json
   PkgConfig::YAML sluice_gateway_definitions sluice_images sluice_telemetry simdjson::simdjson
   FAST "records/consume.cc records/consume_group.cc records/reading.cc records/record_*.cc base/output.cc
-        records/produce.cc base/line_reader.cc bench/bench_request.cc bench/bench_topics.cc bench/load.cc"
+        records/produce.cc records/input_warnings.cc base/line_reader.cc bench/bench_request.cc bench/bench_topics.cc bench/load.cc"
        "logs/line_*.cc telemetry/range_reader.cc traces/span.cc traces/trace_search.cc rollout/call_counter.cc"
   SMALL "backup/backup_copy.cc backup/backup_partition.cc backup/batch_packer.cc backup/restore_topic.cc"
   PLAIN "apply apply/kinds config owners sandbox" "auth gateway mesh services run rollout"

@@ -17,14 +17,16 @@ constexpr int kIdleMs = 200;
 
 LineReader::Got LineReader::next() {
   while (true) {
-    const std::size_t feed = buffer_.find('\n', scanned_);
+    const std::size_t feed =
+        delimiter_.size() == 1 ? buffer_.find(delimiter_.front(), scanned_) : buffer_.find(delimiter_, scanned_);
     if (feed != std::string::npos) {
       line_ = std::string_view(buffer_).substr(at_, feed - at_);
-      at_ = scanned_ = feed + 1;
+      at_ = scanned_ = feed + delimiter_.size();
       ++number_;
       return line_.size() > most_ ? Got::too_long : Got::line;
     }
-    scanned_ = buffer_.size();
+    // The rest of a delimiter may still come.
+    scanned_ = buffer_.size() - (ended_ ? 0 : std::min(buffer_.size() - at_, delimiter_.size() - 1));
     if (scanned_ - at_ > most_) {
       ++number_;
       return Got::too_long;

@@ -8,7 +8,6 @@
 #include <algorithm>
 #include <cstring>
 #include <memory>
-#include <set>
 #include <thread>
 
 #include "client/cli/base/line_reader.h"
@@ -18,12 +17,12 @@
 #include "client/cli/base/whole_file.h"
 #include "client/cli/records/due_header.h"
 #include "client/cli/records/input_file.h"
+#include "client/cli/records/input_warnings.h"
 #include "client/cli/records/outcomes.h"
 #include "client/cli/records/produce_transaction.h"
 #include "client/cli/records/record_format.h"
 #include "client/cli/records/record_json.h"
 #include "client/telemetry/trace_context.h"
-#include "protocol/base/saved_text.h"
 
 namespace sluice::cli {
 namespace {
@@ -35,13 +34,6 @@ constexpr auto kTurn = std::chrono::milliseconds(100);
 constexpr auto kLookAgain = std::chrono::milliseconds(20);
 
 bool is_blank(std::string_view line) { return line.find_first_not_of(" \t\r") == std::string_view::npos; }
-
-/// Whether this first line opens a JSON value that goes on in the next lines.
-bool opens_json(std::string_view line) {
-  line = trim_saved_text(line);
-  return line.find_first_of("{[") == 0 && line.find_last_of("{[,") == line.size() - 1 && !line.empty() &&
-         (line.find_first_not_of("{[ ") == std::string_view::npos || line[line.find_first_not_of("{[ ")] == '"');
-}
 
 struct StoredRecords {
   std::uint64_t records = 0;
@@ -75,16 +67,13 @@ class Producing {
   enum class Step : std::uint8_t { go_on, stop };
   bool goes_on();
   int check_flags();
+  int check_delimiters();
   int check_due_time();
   std::int64_t due_ms() const { return delay_ms_ ? wall_ms() + *delay_ms_ : at_ms_; }
   int read_single();
   int look_at_topic(Client& client);
   Step take(const LineReader& reader);
   Step look_at_start(std::string_view& line);
-  void look_at_returns(std::string_view line, std::uint64_t number);
-  void look_at_unknown(std::vector<std::string> fields, std::uint64_t number);
-  void look_at_time(std::int64_t time_ms, std::uint64_t number);
-  void look_at_due_time(const Header& header);
   Step take_line(std::string_view line, std::uint64_t number);
   Step take_json(std::string_view line, std::uint64_t number);
   Step publish(const Message& message, std::uint64_t number);
@@ -96,7 +85,7 @@ class Producing {
 
   Session& session_;
   const ProduceOptions& given_;
-  std::string delimiter_;
+  std::string key_end_, record_end_ = "\n";
   std::optional<std::string> single_;  ///< the only record, from VALUE or --whole
   std::vector<Header> headers_;        ///< views into given_, and then the inherited trace context
   std::size_t batch_bytes_ = kBatchBytes;
@@ -109,14 +98,12 @@ class Producing {
   const std::shared_ptr<Outcomes> outcomes_ = std::make_shared<Outcomes>();
   std::optional<Interrupt> interrupt_;
   std::optional<Progress> progress_;
+  std::optional<InputWarnings> warnings_;
   std::optional<ConnectionNotes> connection_;
   std::chrono::steady_clock::time_point start_;
   bool json_ = false, interrupted_ = false, input_broken_ = false;
   std::uint64_t bytes_ = 0;
   std::uint64_t last_line_ = 0;  ///< number of the last line that was sent
-  std::uint64_t too_old_ = 0;    ///< records that retention will delete soon
-  std::set<std::string> told_unknown_;
-  bool told_returns_ = false, told_due_time_ = false;
   std::vector<PartitionDescription> partitions_before_;
 };
 
@@ -136,12 +123,7 @@ int Producing::check_flags() {
   if (given_.tombstones && !given_.key && !given_.key_delimiter)
     return session_.misused("--tombstones needs --key or --key-delimiter",
                             R"(with --format json, a tombstone has "value":null)");
-  if (given_.key_delimiter) {
-    auto delimiter = unescaped(*given_.key_delimiter);
-    if (!delimiter) return session_.misused(delimiter.error().message, "for example --key-delimiter '\\t'");
-    if (delimiter->empty()) return session_.misused("--key-delimiter is empty", "for example --key-delimiter :");
-    delimiter_ = *delimiter;
-  }
+  if (const int wrong = check_delimiters(); wrong != kDone) return wrong;
   for (const std::string& text : given_.headers) {
     auto header = header_of(session_, text);
     if (!header) return kUsage;
@@ -152,6 +134,21 @@ int Producing::check_flags() {
   if (given_.partition && (*given_.partition < 0 || *given_.partition > INT32_MAX))
     return session_.misused("--partition is a number from 0 on", "`sluice topic describe TOPIC` shows the partitions");
   return given_.delay || given_.at ? check_due_time() : kDone;
+}
+
+int Producing::check_delimiters() {
+  if (given_.delimiter && (given_.value || given_.whole || given_.crlf))
+    return session_.misused("--delimiter excludes VALUE, --whole and --crlf", "it divides the input into records");
+  for (const auto& [flag, typed, into] : {std::tuple("--key-delimiter", given_.key_delimiter, &key_end_),
+                                          std::tuple("--delimiter", given_.delimiter, &record_end_)}) {
+    if (!typed) continue;
+    const auto bytes = unescaped(*typed);
+    if (!bytes) return session_.misused(bytes.error().message, fmt::format("for example {} '\\t'", flag));
+    if (bytes->empty())
+      return session_.misused(fmt::format("{} is empty", flag), fmt::format("for example {} :", flag));
+    *into = *bytes;
+  }
+  return kDone;
 }
 
 int Producing::check_due_time() {
@@ -241,7 +238,7 @@ Producing::Step Producing::publish(const Message& message, std::uint64_t number)
         fmt::format("split it, or `sluice topic set {} max.message.bytes=BYTES`; `sluice object put` stores a "
                     "file of any size",
                     given_.topic));
-  for (const Header& header : message.headers) look_at_due_time(header);
+  for (const Header& header : message.headers) warnings_->look_at_due_time(header);
   if (transaction_) transaction_->send(given_.topic, message);
   while (!transaction_) {
     auto taken = producer_.try_send(given_.topic, message, number);
@@ -263,14 +260,14 @@ Producing::Step Producing::publish(const Message& message, std::uint64_t number)
 Producing::Step Producing::take_line(std::string_view line, std::uint64_t number) {
   Message message{.value = line, .headers = headers_, .due_ms = due_ms()};
   if (given_.key) message.key = *given_.key;
-  if (!delimiter_.empty()) {
-    const std::size_t at = line.find(delimiter_);
+  if (!key_end_.empty()) {
+    const std::size_t at = line.find(key_end_);
     if (at == std::string_view::npos && is_blank(line)) return Step::go_on;
     if (at == std::string_view::npos)
-      return broken(number, fmt::format("the key delimiter '{}' is not in it", visible(delimiter_)),
+      return broken(number, fmt::format("the key delimiter '{}' is not in it", visible(key_end_)),
                     "put it behind the key, which may be empty, or leave --key-delimiter out");
     message.key = line.substr(0, at);
-    message.value = line.substr(at + delimiter_.size());
+    message.value = line.substr(at + key_end_.size());
   }
   if (given_.tombstones && message.value == "") message.value.reset();
   if (given_.partition) message.partition = static_cast<std::int32_t>(*given_.partition);
@@ -280,8 +277,8 @@ Producing::Step Producing::take_line(std::string_view line, std::uint64_t number
 Producing::Step Producing::take_json(std::string_view line, std::uint64_t number) {
   if (is_blank(line)) return Step::go_on;
   auto read = read_json(line);
-  if (read) look_at_unknown(std::move(read->unknown), number);
-  if (read) look_at_time(read->timestamp_ms, number);
+  if (read) warnings_->look_at_unknown(std::move(read->unknown), number);
+  if (read) warnings_->look_at_time(read->timestamp_ms, number);
   if (!read) return broken(number, read.error().message, "`sluice consume TOPIC --json` writes such lines");
   std::vector<Header> headers = headers_;
   if (std::ranges::count(read->headers, kTraceparent, &RecordToPublish::Field::name) != 0)
@@ -296,47 +293,6 @@ Producing::Step Producing::take_json(std::string_view line, std::uint64_t number
   return publish(message, number);
 }
 
-void Producing::look_at_unknown(std::vector<std::string> fields, std::uint64_t number) {
-  constexpr std::size_t kMostNamed = 20;
-  std::erase_if(fields, [&](const std::string& name) {
-    return told_unknown_.size() == kMostNamed || !told_unknown_.insert(name).second;
-  });
-  if (fields.empty()) return;
-  progress_->clear();
-  session_.note(fmt::format("line {}: {}", number, dropped_fields_text(fields)));
-}
-
-void Producing::look_at_due_time(const Header& header) {
-  const std::string_view doubt = header.key == kDueTimeHeader ? doubt_of_due_time(header.value.value_or("")) : "";
-  if (doubt.empty() || std::exchange(told_due_time_, true)) return;
-  progress_->clear();
-  session_.note(fmt::format("sluice-due is in milliseconds since 1970, so a job with '{}' {}; --delay and --at set it",
-                            visible(header.value.value_or("")), doubt));
-}
-
-/// Warns about records with old times: they are acknowledged, but soon deleted.
-void Producing::look_at_time(std::int64_t time_ms, std::uint64_t number) {
-  if (time_ms < 0 || retention_.ms < 0 || retention_.by_append_time || wall_ms() - time_ms < retention_.ms) return;
-  if (++too_old_ != 1) return;
-  progress_->clear();
-  session_.note(fmt::format(
-      "line {} has the time {}, and '{}' keeps records for {}: it will be deleted soon. `sluice topic set {} --set "
-      "retention.ms=-1` keeps them all",
-      number, moment_text(time_ms), given_.topic, duration_text(retention_.ms), given_.topic));
-}
-
-/// Warns about lines that end with CR, as on Windows and old Macs: the CR is sent as data unless --crlf is given.
-void Producing::look_at_returns(std::string_view line, std::uint64_t number) {
-  const bool at_end = line.ends_with('\r');
-  const bool inside =
-      number == 1 && line.substr(0, line.size() - (at_end ? 1 : 0)).find('\r') != std::string_view::npos;
-  if ((!at_end && !inside) || std::exchange(told_returns_, true)) return;
-  session_.note(
-      inside ? "line 1 has a CR in it, which is sent, too; if lines end there, `tr '\\r' '\\n'` mends them"
-             : fmt::format("line {} ends with CR LF, as on Windows, and the CR is sent, too; --crlf leaves it out",
-                           number));
-}
-
 /// Handles a byte-order mark or another encoding at the beginning of a text file.
 Producing::Step Producing::look_at_start(std::string_view& line) {
   constexpr std::string_view kMark = "\xef\xbb\xbf";
@@ -345,12 +301,9 @@ Producing::Step Producing::look_at_start(std::string_view& line) {
     session_.note("the input begins with a byte-order mark, which is left out");
   }
   const bool utf16 = (line.starts_with("\xff\xfe") || line.starts_with("\xfe\xff")) && line.find('\0') < line.size();
-  if (utf16 && (json_ || !delimiter_.empty()))
+  if (utf16 && (json_ || !key_end_.empty()))
     return broken(1, "the input is UTF-16, and UTF-8 is expected", "`iconv -f UTF-16 -t UTF-8 FILE` converts it");
-  if (opens_json(line))
-    session_.note("the input looks like JSON over several lines, but each line is a record; --whole sends it as one");
-  if (session_.options.json && !json_ && line.starts_with(R"({"topic":)"))
-    session_.note("each line becomes a value, because --json is only for the output; --format json reads records");
+  warnings_->look_at_first_line(line);
   if (utf16) session_.note("the input looks like UTF-16; its bytes are sent as they are");
   return Step::go_on;
 }
@@ -360,16 +313,20 @@ Producing::Step Producing::take(const LineReader& reader) {
   if (reader.number() == 1 && look_at_start(line) == Step::stop) return Step::stop;
   if (given_.crlf && line.ends_with('\r')) line.remove_suffix(1);
   if (json_) return take_json(line, reader.number());
-  look_at_returns(line, reader.number());
+  if (!given_.delimiter) warnings_->look_at_returns(line, reader.number());
   return take_line(line, reader.number());
 }
 
 void Producing::read(int fd) {
-  LineReader reader(fd, interrupt_->fd(), json_ ? kMostJsonLine : kMostValue, [this] { return goes_on(); });
+  LineReader reader(
+      fd, interrupt_->fd(), json_ ? kMostJsonLine : kMostValue, [this] { return goes_on(); }, record_end_);
   while (!outcomes_->any()) {
     const LineReader::Got got = reader.next();
     if (got == LineReader::Got::end || got == LineReader::Got::stopped) return;
     if (got == LineReader::Got::interrupted) {
+      progress_->clear();
+      if (reader.has_unfinished_line())
+        session_.note(fmt::format("line {} was not sent, because the signal came before its end", reader.number() + 1));
       interrupted_ = true;
       return;
     }
@@ -398,8 +355,8 @@ int Producing::report(std::uint64_t lost_notices) {
   const std::uint64_t delivered = counts.delivered - std::min(lost_notices, counts.delivered);
   const std::uint64_t lost = counts.sent - delivered;
   const double seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start_).count();
-  if (too_old_ != 0)
-    session_.note(fmt::format("{} of {} were older than '{}' keeps them", count_text(too_old_),
+  if (warnings_->too_old() != 0)
+    session_.note(fmt::format("{} of {} were older than '{}' keeps them", count_text(warnings_->too_old()),
                               count_of(counts.sent, "record"), given_.topic));
   if (lost != 0) {
     std::string problem = fmt::format("{} of {} {} not acknowledged by '{}'", count_text(lost),
@@ -486,6 +443,7 @@ int Producing::run() {
   interrupt_.emplace();
   progress_.emplace(session_.terminal.err && !(given_.file == "-" && session_.terminal.in),
                     transaction_ ? "sent" : "acknowledged");
+  warnings_.emplace(session_, given_, retention_, *progress_);
   connection_.emplace(session_, *client);
   start_ = std::chrono::steady_clock::now();
   producer_ = client->producer(std::move(options));

@@ -12,7 +12,7 @@ namespace sluice::cli {
 
 struct ProduceOptions {
   std::string topic, file = "-", acks = "all", compression = "none", format = "lines";
-  std::optional<std::string> key_delimiter, key, value, transaction, delay, at;
+  std::optional<std::string> delimiter, key_delimiter, key, value, transaction, delay, at;
   std::vector<std::string> headers;
   std::optional<std::int64_t> partition;
   bool create = false, crlf = false, whole = false, tombstones = false;

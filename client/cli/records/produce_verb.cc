@@ -26,11 +26,13 @@ Command produce_verb(Session& session) {
       {"--file", "F", "what to read, - for standard input [-]", &given->file, {}, Completes::files},
       {"--format",
        "FORMAT",
-       "lines, or json: one record a line, as consume writes it [lines]",
+       "lines, or json: one record a line, as consume or kcat -J writes it [lines]",
        &given->format,
        {"lines", "json"}},
       {"--whole", "", "the whole input is one record, byte for byte", &given->whole},
       {"--crlf", "", "lines end with CR LF, as on Windows", &given->crlf},
+      known_as("-D", {"--delimiter", "D", "what ends each record instead of a line feed, such as ; or \\0",
+                      &given->delimiter}),
       known_as("-K,--key-separator",
                {"--key-delimiter", "D", "what stands between key and value in each line, as : or \\t",
                 &given->key_delimiter}),
@@ -65,7 +67,6 @@ Command produce_verb(Session& session) {
   verb.aliases = {{"-l", "--file"}, {"-q", ""}};
   verb.foreign = {{"--property", "--key-delimiter says what stands between key and value: --key-delimiter :"},
                   {"-c", "all lines are published; `head -n COUNT FILE | sluice produce TOPIC` takes the first ones"},
-                  {"-D", "each line is a record; --format json takes values with line feeds in them"},
                   {"--output", "--format says how the input is read"}};
   verb.instead =
       "quote a VALUE with spaces; several records are lines of the input: `echo hello | sluice produce TOPIC`";

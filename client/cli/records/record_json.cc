@@ -73,6 +73,23 @@ std::string near_miss_in(const std::vector<std::string>& names) {
   return {};
 }
 
+/// `kcat -J` has other names, and its headers are one list in which names and values alternate.
+void translate_from_kcat(json& record) {
+  if (!record.contains("tstype") || !record.contains("payload") || record.contains("value")) return;
+  record["value"] = std::move(record["payload"]);
+  if (record.contains("ts")) record["timestamp_ms"] = std::move(record["ts"]);
+  for (const char* const name : {"payload", "ts", "tstype", "broker"}) record.erase(name);
+  const auto flat = record.find("headers");
+  if (flat == record.end() || !flat->is_array() || flat->size() % 2 != 0) return;
+  json headers = json::array();
+  for (std::size_t at = 0; at < flat->size(); at += 2) {
+    json& header = headers.emplace_back();
+    header["name"] = std::move((*flat)[at]);
+    header["value"] = std::move((*flat)[at + 1]);
+  }
+  *flat = std::move(headers);
+}
+
 Error no_record(const json& read) {
   if (read.is_array())
     return wrong("it is a list and no object; each record stands on a line of its own: `jq -c '.[]'` writes it so");
@@ -158,6 +175,7 @@ Result<RecordToPublish> read_json(std::string_view line) {
     return wrong(fmt::format("it is not JSON: {}", error.what()));
   }
   if (!read.is_object()) return no_record(read);
+  translate_from_kcat(read);
   RecordToPublish record;
   for (const auto& field : read.items())
     if (std::ranges::count(kFields, field.key()) == 0) record.unknown.push_back(field.key());

@@ -107,7 +107,6 @@ constexpr Refused kRefused[] = {
     {"topic list -X brokers=localhost:9092", "--broker HOST:PORT"},
     {"-X brokers=localhost:9092 topic list", "--broker HOST:PORT"},
     {"pub orders hello world", "echo hello | sluice produce TOPIC"},
-    {"-P -t orders -D ;", "--format json"},
     {"-C -t orders -K :", "%k"},
     {"-C -t orders -K:", "%k"},
     {"-Q -t orders:0:1764000000000", "--from @TIME"},

@@ -31,6 +31,32 @@ class Input(HabitTest):
         self.assertEqual(self.type("produce t --format json", given=records).err, "")
         self.assertIn("--format json", self.type("produce t --json", given=records).err)
 
+    def test_another_delimiter_even_across_two_reads(self) -> None:
+        values = ["a" * 65_535, "two\nlines", "", "-"]
+        self.file.write_text("--\0".join(values))
+        self.type(rf"produce t --file {self.file} --delimiter='--\0'")
+        self.type("-P -t t -D ';' -K :", given=b"k:1;k:2;")
+        self.assertEqual([json.loads(line)["value"] for line in self.type("consume t --json").lines()], [*values, "1", "2"])
+        self.refused("produce", "t", "--delimiter", "", status=2, says=["empty"])
+
+    def test_the_json_of_kcat(self) -> None:
+        self.type("produce t -K : -Z -H a=1 -H b=", given=b"k:v\ngone:\n")
+        dump = subprocess.run(["kcat", "-b", self.node.address, "-CJeqt", "t"], check=True, capture_output=True, timeout=60).stdout
+        self.topic("copy", "--partitions", "1")
+        self.assertEqual(self.type("produce copy --format json", given=dump).err, "")
+        self.assertEqual(self.type("consume copy --json").out, self.type("consume t --json").out.replace(b'"t"', b'"copy"'))
+
+    def test_a_signal_names_the_unfinished_line(self) -> None:
+        writer = self.enterContext(subprocess.Popen([binary(), "produce", "t"], stdin=subprocess.PIPE, stderr=subprocess.PIPE, env=self.environment(), bufsize=0))
+        self.addCleanup(writer.kill)
+        assert writer.stdin
+        assert writer.stderr
+        writer.stdin.write(b"one\ntw")
+        wait_until(lambda: self.type("consume t").lines() == ["one"], "the command has read its input")
+        writer.terminate()
+        writer.wait(60)
+        self.assertIn(b"line 2 was not sent", writer.stderr.read())
+
     def test_a_user_that_exists_gets_no_second_secret(self) -> None:
         self.type(f"auth user create app --if-missing --broker {self.node.data}")
         again = self.type(f"auth user create app --if-missing --broker {self.node.data}")
