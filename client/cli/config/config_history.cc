@@ -10,6 +10,7 @@
 #include "client/cli/base/feed.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/base/output.h"
+#include "client/cli/base/period_flags.h"
 #include "client/cli/base/values.h"
 #include "client/cli/config/config.h"
 #include "protocol/platform/setting_name.h"
@@ -63,6 +64,7 @@ struct HistoryOptions {
   std::vector<std::string> names;
   std::optional<std::string> name;
   std::optional<std::int64_t> to;
+  PeriodFlags times;
   std::string comment, output = "table";
   bool all = false, dry_run = false;
 };
@@ -93,10 +95,15 @@ std::string step_text(const std::string& key, const std::optional<std::string>& 
 /// Writes changes as they are read, because a history can be large.
 class HistoryWriter {
  public:
-  explicit HistoryWriter(bool json) : json_(json) {}
+  HistoryWriter(bool json, Period period) : json_(json), period_(period) {}
 
   bool take(PastChange change, bool complete) {
     const auto [last, is_first] = values_.try_emplace(change.key);
+    if (change.time_ms < period_.since_ms.value_or(INT64_MIN) ||
+        change.time_ms > period_.until_ms.value_or(INT64_MAX)) {
+      last->second = std::move(change.value);
+      return true;
+    }
     const bool known = complete || !is_first;
     output.write(json_ ? (count_ == 0 ? "[\n" : ",\n") + as_json(change, last->second, known)
                        : heading(change) + step_text(change.key, last->second, known, change.value));
@@ -137,12 +144,14 @@ class HistoryWriter {
   }
 
   const bool json_;
+  const Period period_;
   std::map<std::string, std::optional<std::string>> values_;
   std::uint64_t revision_ = 0, count_ = 0;
 };
 
 int show_history(Session& session, const HistoryOptions& given) {
-  if (!given.scope.layer(session)) return kUsage;
+  const auto period = given.times.period(session);
+  if (!period || !given.scope.layer(session)) return kUsage;
   auto client = session.connect();
   if (!client) return kFailed;
   KeyChoice choice;
@@ -154,7 +163,7 @@ int show_history(Session& session, const HistoryOptions& given) {
       for (const std::string& profile : {std::string(), config->profile()})
         if (auto layer = config_layer(service, profile)) choice.layers.push_back(std::move(*layer));
   }
-  HistoryWriter writer(given.output == "json");
+  HistoryWriter writer(given.output == "json", *period);
   const auto read = read_history(
       session, *client,
       [&](PastChange change, bool complete) {
@@ -282,7 +291,9 @@ Command config_history_verb(Session& session) {
       R"(json is [{"revision", "time", "by", "from", "comment", "key", "before", "after"}]. null means no value.)"};
   verb.arguments = {{"NAME", "a setting, or a whole key [all]", &given->name, false}};
   verb.flags = given->scope.flags();
-  verb.flags.push_back(output_flag(given->output));
+  verb.flags.insert(verb.flags.end(), {{"--since", "TIME", "5m, 2h or 1d ago, or a time [start]", &given->times.since},
+                                       {"--until", "TIME", "the last time to show [now]", &given->times.until},
+                                       output_flag(given->output)});
   verb.examples = {{"sluice config history db.pool --service orders", "the changes of one setting"}};
   verb.run = [given, &session] { return show_history(session, *given); };
   return verb;

@@ -320,6 +320,7 @@ Command consume_verb(Session& session) {
                 "start, end, an offset, -N for the last N of each partition, or @TIME: @2026-11-24T12:00, @1764000000 "
                 "(seconds, or ms), @-5m [start]",
                 &given->from}),
+      {"--from-beginning", "", "the default, as Kafka's tool calls it", &given->from_beginning},
       {"--since", "TIME", "5m, 2h or 1d ago, or a time as in --from", &given->times.since},
       {"--to", "WHERE",
        "stop before this place: an offset, @TIME or others as in --from. With --follow it may be in the future",
@@ -338,7 +339,7 @@ Command consume_verb(Session& session) {
                 Completes::groups}),
       known_as("--output,-f", {"--format", "F", "what to write of each record, or json ['%v\\n']", &given->format})};
   given->add_filter_flags(verb);
-  verb.aliases = {{"--from-beginning", ""}, {"-e", ""}, {"-q", ""}, {"-u", ""}, {"-J", "--format json"}};
+  verb.aliases = {{"-e", ""}, {"-q", ""}, {"-u", ""}, {"-J", "--format json"}};
   verb.foreign = {{"--isolation-level", "only committed records are read, unless --uncommitted is given"},
                   {"-f", "-f takes the next word as a format here; --follow waits for new records"},
                   {"--last", "--from -1 reads the last record of each partition"},

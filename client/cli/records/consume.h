@@ -17,7 +17,7 @@ struct ConsumeOptions : ReadFlags {
   std::vector<std::string> topics;  ///< `topic` is the first one; only a group reads several
   std::optional<std::string> to, group;
   std::optional<std::int64_t> partition;
-  bool follow = false;
+  bool follow = false, from_beginning = false;
 };
 
 /// The ranges that the flags let a reader see. Tells the user if an open transaction holds records back.

@@ -39,17 +39,17 @@ class GroupConsuming {
       fmt::format("cannot consume '{}' in the group '{}'", fmt::join(given_.topics, "', '"), *given_.group);
   Position from_;
   std::map<std::pair<std::string, std::int32_t>, std::int64_t> ends_;  ///< of all partitions at the start
+  std::set<std::pair<std::string, std::int32_t>> at_until_;            ///< their next records are later than --until
   std::int64_t left_ = -1;
   std::chrono::steady_clock::time_point looked_{};
 };
 
 int GroupConsuming::check_flags() {
   if (given_.group->empty()) return session_.misused("--group is empty", "name the group, for example --group billing");
-  if (given_.partition || given_.to || choice_.end_ms)
-    return session_.misused(fmt::format("{} and --group exclude each other", given_.partition ? "--partition"
-                                                                             : given_.to      ? "--to"
-                                                                                              : "--until"),
-                            "a group shares the partitions among its members, and reads on where it was");
+  if (given_.partition || given_.to)
+    return session_.misused(
+        fmt::format("{} and --group exclude each other", given_.partition ? "--partition" : "--to"),
+        "a group shares the partitions among its members, and reads on where it was; --until limits the time");
   const auto place = place_in_all(choice_.from.value_or(From()));
   if (!place)
     return session_.misused(
@@ -73,6 +73,12 @@ int GroupConsuming::find_ends(const Admin& admin) {
     const auto ranges = readable_ranges(session_, admin, given_, topic.name, partitions);
     if (!ranges) return session_.complain(attempt_, ranges.error());
     for (const auto& [partition, range] : *ranges) ends_[{topic.name, partition}] = range.end;
+    if (!choice_.end_ms) continue;
+    const auto places = places_in(admin, topic.name, *ranges, {From::At::time, *choice_.end_ms}, session_.timeout(),
+                                  given_.uncommitted);
+    if (!places) return session_.complain(attempt_, places.error());
+    for (const auto& [partition, place] : *places)
+      ends_[{topic.name, partition}] = std::min(place, ranges->at(partition).end);
   }
   return kDone;
 }
@@ -100,6 +106,13 @@ void GroupConsuming::note_positions(const Admin& admin) const {
 /// Returns false after the last record of --count. The rest of the batch remains for the group.
 bool GroupConsuming::take(Reading& reading, const Batch& batch) {
   for (const Record& record : batch) {
+    if (choice_.end_ms && record.timestamp_ms >= *choice_.end_ms) {
+      TopicPartition partition{std::string(record.topic), record.partition};
+      reading.leave(partition);
+      reading.processed_before(record.offset);
+      at_until_.emplace(std::move(partition.topic), partition.partition);
+      return true;
+    }
     if (!given_.filter.takes(record)) continue;
     reading.write(choice_.format, record);
     if (left_ < 0) continue;
@@ -123,7 +136,10 @@ bool GroupConsuming::has_processed_all(Reading& reading, const Admin& admin) {
   std::size_t over = 0;
   for (const GroupPartition& partition : told->partitions) {
     const auto end = ends_.find({partition.partition.topic, partition.partition.partition});
-    if (end != ends_.end() && partition.position >= end->second && partition.position <= partition.end_offset) ++over;
+    if (end == ends_.end()) continue;
+    if (at_until_.contains(end->first) ||
+        (partition.position >= end->second && partition.position <= partition.end_offset))
+      ++over;
   }
   return over == ends_.size();
 }
@@ -134,21 +150,28 @@ int GroupConsuming::run() {
   if (!client) return kFailed;
   const Admin admin = client->admin();
   if (const int wrong = find_ends(admin); wrong != kDone) return wrong;
-  if (choice_.from) note_positions(admin);
+  if (choice_.from || given_.from_beginning) note_positions(admin);
   if (!given_.filter.takes_all()) session_.note("records that do not match count as processed by the group, too");
-  Reading reading(
-      session_, attempt_,
-      {.by_itself = !given_.follow, .counted = given_.count.has_value(), .with_a_topic = false, .in_group = true});
+  Reading reading(session_, attempt_,
+                  {.by_itself = !given_.follow,
+                   .counted = given_.count || choice_.end_ms,
+                   .with_a_topic = false,
+                   .in_group = true});
   SubscribeOptions options;
   options.topics = given_.topics;
   options.group = *given_.group;
   options.from = from_;
   options.uncommitted = given_.uncommitted;
   if (!reading.start(*client, std::move(options))) return kFailed;
+  bool follows = given_.follow;
   while (reading.goes_on()) {
+    if (follows && choice_.end_ms && wall_ms() >= *choice_.end_ms) {
+      follows = false;
+      if (find_ends(admin) != kDone) return std::max<int>(reading.finish(), kFailed);
+    }
     const Batch* batch = reading.next();
     if (batch && !take(reading, *batch)) break;
-    if (!batch && !given_.follow && reading.goes_on() && has_processed_all(reading, admin)) break;
+    if (!batch && !follows && reading.goes_on() && has_processed_all(reading, admin)) break;
   }
   return reading.finish();
 }

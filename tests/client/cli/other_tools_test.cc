@@ -57,7 +57,7 @@ constexpr Typed kWorks[] = {
     {"tail -f orders", "tail orders"},
     // Kafka's tools
     {"consume --bootstrap-server localhost --topic orders --from-beginning --max-messages 5",
-     "consume --bootstrap-server localhost orders --max-messages 5"},
+     "consume --bootstrap-server localhost orders --from-beginning --max-messages 5"},
     {"consume --topic=orders --partition 0 --offset 12", "consume orders --partition 0 --offset 12"},
     {"produce --broker-list localhost --topic orders", "produce --broker-list localhost orders"},
     {"--list --bootstrap-server localhost", "topic list --bootstrap-server localhost"},

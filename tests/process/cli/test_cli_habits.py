@@ -155,7 +155,7 @@ class Reading(HabitTest):
 
     def test_a_group_says_that_its_positions_win(self) -> None:
         self.assertEqual(self.type("consume shop.a --group g --from start").err + self.type("consume shop.a --group g").err, "")
-        for flags, again in (("--from start", ["a1", "a2", "a3"]), ("--since 2020-01-03T00:00Z", ["a3"])):
+        for flags, again in (("--from start", ["a1", "a2", "a3"]), ("--from-beginning", ["a1", "a2", "a3"]), ("--since 2020-01-03T00:00Z", ["a3"])):
             advice = re.findall("`sluice (group reset .*)`", self.type(f"consume shop.a --group g {flags}").err)
             self.assertEqual(len(advice), 1)
             self.type(advice[0])
@@ -166,6 +166,17 @@ class Reading(HabitTest):
         self.assertEqual(self.type("consume shop.a --to 2020-01-02T00:00Z").lines(), ["a1"])
         self.assertEqual([bool(self.type(f"changes --since 2h --until {end}").out) for end in ("now", "1h")], [True, False])
         self.refused("tail", "shop.a", "--since", "1h", "--until", "2h", status=2, says=["before --since"])
+
+    def test_a_group_leaves_the_records_after_until_to_its_next_run(self) -> None:
+        for flags, read in (("--until 2019-01-01", []), ("--until 2020-01-01T12:00Z", ["a1", "b1"]), ("--until 2019-01-01", []),
+                            ("--until 2020-01-02T00:00Z --follow", ["a2", "b2"]), ("--until {soon} --follow", ["a3", "b3"]), ("", [])):
+            self.assertEqual(sorted(self.type("consume shop.> --group g " + flags.format(soon=int(time.time()) + 2)).lines()), read, flags)
+
+    def test_a_part_of_the_history_knows_the_values_before_it(self) -> None:
+        for value in "123":
+            self.type(f"config set a={value}")
+        second = self.type("config history --json").json()[1]
+        self.assertEqual(self.type(f"config history --json --since {second['time_ms']} --until {second['time_ms']}").json(), [second])
 
     def test_tail_searches_many_topics_and_ends(self) -> None:
         self.type("produce shop.b last --transaction x")  # its marker is no record
