@@ -117,7 +117,10 @@ int invite_node(Session& session) {
 int join_cluster(Session& session) {
   const auto client = connect_as_operator(session);
   if (!client) return kFailed;
-  session.note("this node's users, settings and instances are lost when it joins: it gets those of the cluster");
+  // A member loses nothing: it accepts only its own cluster's invitation.
+  if (const auto before = client->admin().cluster_report(session.timeout()).get();
+      !before || before->members.size() < 2)
+    session.note("this node's users, settings and instances are lost when it joins: it gets those of the cluster");
   const auto line = read_secret_input(session.terminal, "Invitation");
   if (!line) return kInterrupted;
   const auto id = client->admin().join(*line, session.timeout()).get();

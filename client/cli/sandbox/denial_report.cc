@@ -55,7 +55,7 @@ std::string remedy_in_file(const std::string& command) {
   if (command.starts_with("sluice auth role add admin "))
     return "let a fixture do it with SLUICE_ADMIN_BROKER, or add to the file:  " +
            entry_in_file(words.back(), "admin: true");
-  if (command.starts_with("sluice auth user create "))
+  if (command.starts_with("sluice auth user add "))
     return "log in, or give the command --broker \"$SLUICE_ADMIN_BROKER\"";
   return command;
 }
