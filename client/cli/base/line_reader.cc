@@ -32,8 +32,9 @@ LineReader::Got LineReader::next() {
       return Got::too_long;
     }
     if (ended_) {
-      if (at_ == buffer_.size()) return Got::end;
       line_ = std::string_view(buffer_).substr(at_);
+      // An editor adds a line feed after the last delimiter.
+      if (line_.empty() || line_ == "\n" || line_ == "\r\n") return Got::end;
       at_ = buffer_.size();
       ++number_;
       return Got::line;

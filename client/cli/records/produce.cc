@@ -138,7 +138,8 @@ int Producing::check_flags() {
 
 int Producing::check_delimiters() {
   if (given_.delimiter && (given_.value || given_.whole || given_.crlf))
-    return session_.misused("--delimiter excludes VALUE, --whole and --crlf", "it divides the input into records");
+    return session_.misused("--delimiter excludes VALUE, --whole and --crlf",
+                            "it divides standard input or --file into records");
   for (const auto& [flag, typed, into] : {std::tuple("--key-delimiter", given_.key_delimiter, &key_end_),
                                           std::tuple("--delimiter", given_.delimiter, &record_end_)}) {
     if (!typed) continue;

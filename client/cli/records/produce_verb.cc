@@ -67,6 +67,7 @@ Command produce_verb(Session& session) {
   verb.aliases = {{"-l", "--file"}, {"-q", ""}};
   verb.foreign = {{"--property", "--key-delimiter says what stands between key and value: --key-delimiter :"},
                   {"-c", "all lines are published; `head -n COUNT FILE | sluice produce TOPIC` takes the first ones"},
+                  {"-J", "--format json reads the output of kcat -J"},
                   {"--output", "--format says how the input is read"}};
   verb.instead =
       "quote a VALUE with spaces; several records are lines of the input: `echo hello | sluice produce TOPIC`";

@@ -98,6 +98,68 @@ Error no_record(const json& read) {
       "value");
 }
 
+Result<RecordToPublish> read_utf8_json(std::string_view line) {
+  json read;
+  try {
+    read = json::parse(line);
+  } catch (const json::exception& error) {  // also for a number that is too large
+    if (line.find_first_not_of(" \t\r", 1) == std::string_view::npos && line.find_first_of("{[") == 0)
+      return wrong("a record stands on one line: `jq -c .` writes it so");
+    return wrong(fmt::format("it is not JSON: {}", error.what()));
+  }
+  if (!read.is_object()) return no_record(read);
+  translate_from_kcat(read);
+  RecordToPublish record;
+  for (const auto& field : read.items())
+    if (std::ranges::count(kFields, field.key()) == 0) record.unknown.push_back(field.key());
+  auto key = read_bytes(read, "key");
+  if (!key) return key.error();
+  auto value = read_bytes(read, "value");
+  if (!value) return value.error();
+  if (!read.contains("value") && !read.contains("value_base64")) {
+    if (const std::string miss = near_miss_in(record.unknown); !miss.empty())
+      return wrong("it has no \"value\"; " + miss);
+    if (!read.contains("key") && !read.contains("key_base64")) return no_record(read);
+    return wrong("it has no \"value\"; a record without one is written \"value\":null");
+  }
+  record.key = std::move(*key);
+  record.value = std::move(*value);
+  if (read.contains("headers")) {
+    auto headers = read_headers(read["headers"]);
+    if (!headers) return headers.error();
+    record.headers = std::move(*headers);
+  }
+  if (read.contains("timestamp_ms")) {
+    const json& time = read["timestamp_ms"];
+    if (!time.is_number_integer()) return wrong("\"timestamp_ms\" is not a whole number");
+    record.timestamp_ms = time.get<std::int64_t>();  // a number that is too large becomes negative
+    if (record.timestamp_ms < (time.is_number_unsigned() ? 0 : -1))
+      return wrong(fmt::format("its \"timestamp_ms\" {} is no time since 1970", time.dump()));
+  }
+  return record;
+}
+
+std::string utf8_of_latin1(std::string_view bytes) {
+  std::string text;
+  for (const char letter : bytes) {
+    const auto byte = static_cast<unsigned char>(letter);
+    if (byte >= 0x80) text += static_cast<char>(0xc0 | (byte >> 6));
+    text += byte >= 0x80 ? static_cast<char>(byte & 0xbf) : letter;
+  }
+  return text;
+}
+
+void narrow_to_latin1(std::string& utf8) {
+  std::size_t size = 0;
+  for (std::size_t at = 0; at < utf8.size(); ++at) {
+    const auto lead = static_cast<unsigned char>(utf8[at]);
+    const bool is_wide = lead == 0xc2 || lead == 0xc3;
+    if (is_wide) ++at;
+    utf8[size++] = is_wide ? static_cast<char>((lead << 6) | (utf8[at] & 0x3f)) : utf8[at];
+  }
+  utf8.resize(size);
+}
+
 }  // namespace
 
 void write_json_string(std::string_view utf8, std::string& into) {
@@ -166,42 +228,16 @@ std::string dropped_fields_text(const std::vector<std::string>& names) {
 }
 
 Result<RecordToPublish> read_json(std::string_view line) {
-  json read;
-  try {
-    read = json::parse(line);
-  } catch (const json::exception& error) {  // also for a number that is too large
-    if (line.find_first_not_of(" \t\r", 1) == std::string_view::npos && line.find_first_of("{[") == 0)
-      return wrong("a record stands on one line: `jq -c .` writes it so");
-    return wrong(fmt::format("it is not JSON: {}", error.what()));
-  }
-  if (!read.is_object()) return no_record(read);
-  translate_from_kcat(read);
-  RecordToPublish record;
-  for (const auto& field : read.items())
-    if (std::ranges::count(kFields, field.key()) == 0) record.unknown.push_back(field.key());
-  auto key = read_bytes(read, "key");
-  if (!key) return key.error();
-  auto value = read_bytes(read, "value");
-  if (!value) return value.error();
-  if (!read.contains("value") && !read.contains("value_base64")) {
-    if (const std::string miss = near_miss_in(record.unknown); !miss.empty())
-      return wrong("it has no \"value\"; " + miss);
-    if (!read.contains("key") && !read.contains("key_base64")) return no_record(read);
-    return wrong("it has no \"value\"; a record without one is written \"value\":null");
-  }
-  record.key = std::move(*key);
-  record.value = std::move(*value);
-  if (read.contains("headers")) {
-    auto headers = read_headers(read["headers"]);
-    if (!headers) return headers.error();
-    record.headers = std::move(*headers);
-  }
-  if (read.contains("timestamp_ms")) {
-    const json& time = read["timestamp_ms"];
-    if (!time.is_number_integer()) return wrong("\"timestamp_ms\" is not a whole number");
-    record.timestamp_ms = time.get<std::int64_t>();  // a number that is too large becomes negative
-    if (record.timestamp_ms < (time.is_number_unsigned() ? 0 : -1))
-      return wrong(fmt::format("its \"timestamp_ms\" {} is no time since 1970", time.dump()));
+  auto record = read_utf8_json(line);
+  if (record || is_utf8(line) || line.find(R"("tstype":)") == std::string_view::npos) return record;
+  // kcat puts binary values into its strings unescaped. They pass the parser as Latin-1.
+  record = read_utf8_json(utf8_of_latin1(line));
+  if (!record) return record;
+  if (record->key) narrow_to_latin1(*record->key);
+  if (record->value) narrow_to_latin1(*record->value);
+  for (RecordToPublish::Field& header : record->headers) {
+    narrow_to_latin1(header.name);
+    if (header.value) narrow_to_latin1(*header.value);
   }
   return record;
 }

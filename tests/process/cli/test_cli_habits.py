@@ -35,12 +35,12 @@ class Input(HabitTest):
         values = ["a" * 65_535, "two\nlines", "", "-"]
         self.file.write_text("--\0".join(values))
         self.type(rf"produce t --file {self.file} --delimiter='--\0'")
-        self.type("-P -t t -D ';' -K :", given=b"k:1;k:2;")
+        self.type("-P -t t -D ';' -K :", given=b"k:1;k:2;\r\n")
         self.assertEqual([json.loads(line)["value"] for line in self.type("consume t --json").lines()], [*values, "1", "2"])
         self.refused("produce", "t", "--delimiter", "", status=2, says=["empty"])
 
     def test_the_json_of_kcat(self) -> None:
-        self.type("produce t -K : -Z -H a=1 -H b=", given=b"k:v\ngone:\n")
+        self.type("produce t -K : -Z -H a=1 -H b=", given=b"k:\xc3\xa4\ngone:\n\xfe:\0\xc3\xa4" + bytes(range(11, 256)))
         dump = subprocess.run(["kcat", "-b", self.node.address, "-CJeqt", "t"], check=True, capture_output=True, timeout=60).stdout
         self.topic("copy", "--partitions", "1")
         self.assertEqual(self.type("produce copy --format json", given=dump).err, "")
