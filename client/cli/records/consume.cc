@@ -39,7 +39,6 @@ class Consuming {
   Result<FoundRecords> offsets_of(Client& client, const Ranges& ranges, From place) const;
   int check_place(const Ranges& ranges);
   Result<void> limit(Client& client, const Ranges& ranges);
-  bool ends_later() const { return given_.follow && to_ && to_->at == From::At::time && to_->value > wall_ms(); }
   /// Whether only a signal or --count ends the reading.
   bool endless() const { return given_.follow && !to_; }
   std::size_t most_named() const { return most_named_partitions(given_.topic); }
@@ -58,7 +57,7 @@ class Consuming {
   RecordFormat format_;
   From from_;
   std::optional<From> to_;
-  std::optional<std::int64_t> until_ms_;  ///< --to, if that is in the future
+  std::optional<std::int64_t> until_ms_;  ///< the time of --to with --follow, until its offsets are known
   std::map<std::int32_t, Reach> reaches_;
   FoundRecords found_;          ///< at --from
   std::size_t open_ = 0;        ///< the number of partitions that have not reached their end
@@ -102,7 +101,8 @@ int Consuming::find_reaches(Client& client) {
   std::vector<std::int32_t> partitions;
   for (std::int32_t partition = 0; partition < count; ++partition)
     if (!given_.partition || partition == *given_.partition) partitions.push_back(partition);
-  const auto ranges = readable_ranges(session_, admin, given_, given_.topic, partitions);
+  const auto ranges = given_.follow ? ranges_of(admin, given_.topic, partitions, session_.timeout(), given_.uncommitted)
+                                    : readable_ranges(session_, admin, given_.topic, partitions, given_.uncommitted);
   if (!ranges) return session_.complain(attempt, ranges.error());
   auto found = offsets_of(client, *ranges, from_);
   if (!found) return session_.complain(attempt, found.error());
@@ -144,7 +144,7 @@ int Consuming::check_place(const Ranges& ranges) {
 /// Applies --to. Without --follow, reading also ends at the present ends of the partitions.
 Result<void> Consuming::limit(Client& client, const Ranges& ranges) {
   if (!to_) return {};
-  if (ends_later()) {
+  if (given_.follow && to_->at == From::At::time) {
     until_ms_ = to_->value;
     for (auto& [partition, reach] : reaches_) reach.to = std::numeric_limits<std::int64_t>::max();
     return {};
@@ -223,14 +223,15 @@ void Consuming::look_at_positions(const Reading& reading) {
 }
 
 /// After the time of --to has come, a partition without a record of that time or later ends at its present position.
+/// Open transactions count, so that the reading waits for their outcomes.
 void Consuming::look_at_clock(Reading& reading, const Admin& admin) {
   if (!until_ms_ || wall_ms() < *until_ms_) return;
   std::vector<std::int32_t> open;
   for (const auto& [partition, reach] : reaches_)
     if (!reach.done) open.push_back(partition);
-  const auto ranges = ranges_of(admin, given_.topic, open, session_.timeout(), given_.uncommitted);
+  const auto ranges = ranges_of(admin, given_.topic, open, session_.timeout(), true);
   if (!ranges) return reading.fail(ranges.error());
-  const auto places = places_in(admin, given_.topic, *ranges, *to_, session_.timeout(), given_.uncommitted);
+  const auto places = places_in(admin, given_.topic, *ranges, *to_, session_.timeout(), true);
   if (!places) return reading.fail(places.error());
   for (const auto& [partition, place] : *places) reaches_[partition].to = place;
   until_ms_.reset();
@@ -269,22 +270,6 @@ int Consuming::run() {
 }
 
 }  // namespace
-
-Result<Ranges> readable_ranges(const Session& session, const Admin& admin, const ConsumeOptions& given,
-                               const std::string& topic, const std::vector<std::int32_t>& partitions) {
-  if (given.follow || given.uncommitted)
-    return ranges_of(admin, topic, partitions, session.timeout(), given.uncommitted);
-  auto all = ranges_of(admin, topic, partitions, session.timeout(), true);
-  if (!all) return all;
-  auto stable = ranges_of(admin, topic, partitions, session.timeout());
-  const auto is_held = [&](const auto& entry) { return entry.second.end < all->at(entry.first).end; };
-  if (stable && std::ranges::any_of(*stable, is_held))
-    session.note(
-        fmt::format("reading of '{}' ends before an open transaction; --uncommitted reads on, and `sluice transaction "
-                    "list` names it",
-                    topic));
-  return stable;
-}
 
 Command consume_verb(Session& session) {
   auto given = std::make_shared<ConsumeOptions>();

@@ -20,10 +20,6 @@ struct ConsumeOptions : ReadFlags {
   bool follow = false, from_beginning = false;
 };
 
-/// The ranges that the flags let a reader see. Tells the user if an open transaction holds records back.
-Result<Ranges> readable_ranges(const Session& session, const Admin& admin, const ConsumeOptions& given,
-                               const std::string& topic, const std::vector<std::int32_t>& partitions);
-
 /// Reads as a member of the consumer group `given.group`. Returns the exit status.
 int consume_in_group(Session& session, const ConsumeOptions& given, const ReadChoice& choice);
 

@@ -66,16 +66,17 @@ int GroupConsuming::find_ends(const Admin& admin) {
   if (topics->empty() && !given_.follow)
     return session_.complain(ErrorCode::unknown_topic, attempt_ + ": no topic matches",
                              "`sluice topic list` shows them; --follow waits for one");
+  const bool with_open = given_.uncommitted || given_.follow;  // --follow waits for the outcomes of transactions
   for (const TopicInfo& topic : *topics) {
     std::vector<std::int32_t> partitions;
     for (std::size_t nth = 0; nth < topic.partitions.size(); ++nth)
       partitions.push_back(static_cast<std::int32_t>(nth));
-    const auto ranges = readable_ranges(session_, admin, given_, topic.name, partitions);
+    const auto ranges = readable_ranges(session_, admin, topic.name, partitions, with_open);
     if (!ranges) return session_.complain(attempt_, ranges.error());
     for (const auto& [partition, range] : *ranges) ends_[{topic.name, partition}] = range.end;
     if (!choice_.end_ms) continue;
-    const auto places = places_in(admin, topic.name, *ranges, {From::At::time, *choice_.end_ms}, session_.timeout(),
-                                  given_.uncommitted);
+    const auto places =
+        places_in(admin, topic.name, *ranges, {From::At::time, *choice_.end_ms}, session_.timeout(), with_open);
     if (!places) return session_.complain(attempt_, places.error());
     for (const auto& [partition, place] : *places)
       ends_[{topic.name, partition}] = std::min(place, ranges->at(partition).end);

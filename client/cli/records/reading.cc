@@ -2,11 +2,26 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstring>
 
 namespace sluice::cli {
 namespace {
 constexpr auto kPollTurn = std::chrono::milliseconds(100);
+}
+
+Result<Ranges> readable_ranges(const Session& session, const Admin& admin, const std::string& topic,
+                               const std::vector<std::int32_t>& partitions, bool uncommitted) {
+  auto all = ranges_of(admin, topic, partitions, session.timeout(), true);
+  if (!all || uncommitted) return all;
+  auto stable = ranges_of(admin, topic, partitions, session.timeout());
+  const auto is_held = [&](const auto& entry) { return entry.second.end < all->at(entry.first).end; };
+  if (stable && std::ranges::any_of(*stable, is_held))
+    session.note(
+        fmt::format("reading of '{}' ends before an open transaction; --uncommitted reads on, and `sluice transaction "
+                    "list` names it",
+                    topic));
+  return stable;
 }
 
 void Reading::Events::tell(const SubscriptionNotice& notice) {

@@ -7,10 +7,15 @@
 #include <mutex>
 
 #include "client/cli/base/output.h"
+#include "client/cli/base/ranges.h"
 #include "client/cli/base/session.h"
 #include "client/cli/records/record_format.h"
 
 namespace sluice::cli {
+
+/// The ranges that can be read without waiting. Tells the user if an open transaction holds records back.
+Result<Ranges> readable_ranges(const Session& session, const Admin& admin, const std::string& topic,
+                               const std::vector<std::int32_t>& partitions, bool uncommitted);
 
 class Reading {
  public:

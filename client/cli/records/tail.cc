@@ -80,7 +80,7 @@ class TailEnd {
     for (const PartitionPosition& one : reading.positions())
       topics[one.partition.topic].push_back(one.partition.partition);
     for (const auto& [topic, partitions] : topics) {
-      const auto ranges = ranges_of(admin_, topic, partitions, session_.timeout(), uncommitted_);
+      const auto ranges = readable_ranges(session_, admin_, topic, partitions, uncommitted_);
       const auto places =
           ranges ? places_in(admin_, topic, *ranges, {From::At::time, end_ms_}, session_.timeout(), uncommitted_)
                  : ranges.error();

@@ -172,6 +172,18 @@ class Reading(HabitTest):
                             ("--until 2020-01-02T00:00Z --follow", ["a2", "b2"]), ("--until {soon} --follow", ["a3", "b3"]), ("", [])):
             self.assertEqual(sorted(self.type("consume shop.> --group g " + flags.format(soon=int(time.time()) + 2)).lines()), read, flags)
 
+    def test_until_does_not_end_silently_at_an_open_transaction(self) -> None:
+        writer = self.start("produce", "shop.a", "--key", "k", "--transaction", "x", stdin=subprocess.PIPE)
+        writer.stdin.write(b"open\n")
+        writer.stdin.flush()
+        wait_until(lambda: "open" in self.type("consume shop.a --uncommitted").lines(), "the transaction has a record")
+        for words in ("tail shop.a", "consume shop.a", "consume shop.a --group g"):
+            self.assertIn("open transaction", self.type(f"{words} --until now").err, words)
+        readers = [self.start("consume", "shop.a", "--until", "now", "--follow", *more) for more in ([], ["--group", "h"])]
+        self.assertEqual([reader.stdout.read(9) for reader in readers], [b"a1\na2\na3\n"] * 2)
+        writer.communicate(b"later\n", 60)
+        self.assertEqual([(reader.communicate(timeout=60)[0], reader.returncode) for reader in readers], [(b"open\n", 0)] * 2)
+
     def test_a_part_of_the_history_knows_the_values_before_it(self) -> None:
         for value in "123":
             self.type(f"config set a={value}")
