@@ -227,6 +227,12 @@ std::optional<Client> Session::connect(std::string name, std::string cache_dir) 
     complain(why.code, "cannot open the admin socket: " + why.message,
              refused_ == kDone ? "check that the broker runs, and that this is its data directory"
                                : "run the command as root, or as the owner of the data directory");
+  } else if (why.code == ErrorCode::not_connected && advice_for_cause(why.cause()).empty() &&
+             at_remembered_members(*chosen)) {
+    complain(why.code, "cannot reach the broker: " + why.message,
+             advice_for(why) +
+                 ". After a start, a node serves no clients until it has a majority; on its machine, `sudo sluice "
+                 "cluster status --broker DATA_DIR` still answers");
   } else {
     complain(why.code == ErrorCode::unauthenticated ? "cannot log in" : "cannot reach the broker", why);
   }

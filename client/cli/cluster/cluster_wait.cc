@@ -16,13 +16,15 @@ std::optional<Client> connect_as_operator(Session& session) {
 
 void await_listener(Session& session) {
   const auto chosen = session.choose_broker();
-  // Session::connect() has other ways for these: the admin socket, and the other members.
-  if (!chosen || chosen->is_default || at_remembered_members(*chosen)) return;
+  if (!chosen || chosen->is_default) return;  // Session::connect() waits for the admin socket
+  const auto members = at_remembered_members(*chosen);
+  const auto answers = [&](const BrokerChoice& broker, bool waits) {
+    const auto client = session.connect_to(broker, {}, {}, waits);
+    return client || client.error().code != ErrorCode::not_connected;
+  };
   const auto until = std::chrono::steady_clock::now() + session.timeout();
-  while (std::chrono::steady_clock::now() < until) {
-    const auto client = session.connect_to(*chosen, {}, {}, true);
-    if (client || client.error().code != ErrorCode::not_connected) return;
-  }
+  while (std::chrono::steady_clock::now() < until)
+    if (answers(*chosen, !members) || (members && answers(*members, true))) return;
 }
 
 const ClusterMember* member_of(const ClusterReport& status, std::int64_t node) {

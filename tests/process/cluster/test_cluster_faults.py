@@ -192,6 +192,22 @@ class Copies(NodesTest):
             self.assertEqual(client.recv(1), b"", "a client is sent away, and can try another node")
         self.assertEqual(first.terminate(), (0, ""))
 
+    def test_the_wait_outlasts_the_start_of_a_known_cluster(self):
+        self.machine()
+        nodes = self.grow()
+        self.ok("context", "create", "known", f"127.0.0.1:{nodes[0].native_port}")
+        words = ("cluster", "status", "--context", "known")
+        self.ok(*words, "--wait")
+        for node in nodes:
+            node.kill()
+        waiting = self.start(*words, "--wait", "--timeout", "120")
+        nodes[0].launch()
+        wait_until(lambda: nodes[0].log_lines("serves no clients"), "the node says that it waits")
+        self.refused(*words, says=["majority", "--broker DATA_DIR"])
+        for node in nodes[1:]:
+            node.launch()
+        self.assertEqual(waiting.wait(120), 0)
+
 
 class Addresses(NodesTest):
     def test_all_machines_get_new_addresses_at_once(self):
