@@ -18,7 +18,7 @@ Result<void> ProducerBuffer::add(std::string_view name, const Message& message, 
   const std::int64_t timestamp_ms = time_of(message);
   Result<void> admitted = admit(lock, name, message, bytes, next);
   if (admitted) {
-    Topic& topic = topic_of(name);
+    Topic& topic = *last_topic_;
     ++counts_.sent;
     ++counts_.waiting;
     if (!knows_partition(topic, message))
@@ -39,6 +39,7 @@ Result<void> ProducerBuffer::add(std::string_view name, const Message& message, 
   return admitted;
 }
 
+/// On success, `last_topic_` is the message's topic.
 Result<void> ProducerBuffer::admit(WaitingLock& lock, std::string_view name, const Message& message, std::size_t bytes,
                                    Then next) {
   constexpr std::size_t kMostMessage = std::size_t{64} << 20, kMostTopicName = 249;
@@ -50,17 +51,19 @@ Result<void> ProducerBuffer::admit(WaitingLock& lock, std::string_view name, con
     if (auto made = make_room(lock, bytes, next); !made) return made;
   if (closed_)
     return make_error(ErrorCode::closed, "the producer was closed, or the last handle of its client is gone");
+  if (message.partition < -1)
+    return make_error(ErrorCode::invalid_argument,
+                      fmt::format("{} is no partition: they begin at 0, and -1 is any", message.partition));
+  if (last_topic_ && last_topic_->name == name) return {};
   if (name.empty() || name.size() > kMostTopicName) {
     return make_error(ErrorCode::invalid_argument, fmt::format("'{}' is no topic's name: it has 1 to {} characters",
                                                                name.substr(0, 64), kMostTopicName));
   }
   // The node would read nothing of a question with such a name, nor of the others that it is asked with.
-  if (!(last_topic_ && last_topic_->name == name) && !is_utf8(name))
+  if (!is_utf8(name))
     return make_error(ErrorCode::invalid_argument,
                       fmt::format("'{}' is no topic's name: it is not UTF-8", to_utf8(name)));
-  if (message.partition < -1)
-    return make_error(ErrorCode::invalid_argument,
-                      fmt::format("{} is no partition: they begin at 0, and -1 is any", message.partition));
+  last_topic_ = &topic_of(name);
   return {};
 }
 
@@ -82,13 +85,12 @@ Result<void> ProducerBuffer::make_room(WaitingLock& lock, std::size_t bytes, The
 }
 
 ProducerBuffer::Topic& ProducerBuffer::topic_of(std::string_view name) {
-  if (last_topic_ && last_topic_->name == name) return *last_topic_;
   std::unique_ptr<Topic>& topic = topics_[std::string(name)];
   if (!topic) {
     topic = std::make_unique<Topic>();
     topic->name = name;
   }
-  return *(last_topic_ = topic.get());
+  return *topic;
 }
 
 /// Without acknowledgements, nobody learns which batch a node has refused for a timestamp. So messages only share a
