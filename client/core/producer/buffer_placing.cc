@@ -109,6 +109,7 @@ void ProducerBuffer::put_off(Topic& topic, const Message& message, std::int64_t 
   held->message.headers = held->headers;
   held->message.partition = message.partition;
   held->message.due_ms = message.due_ms;
+  held->message.timestamp_ms = message.timestamp_ms;
   held->timestamp_ms = timestamp_ms;
   held->tag = tag;
   held->call = std::move(call);
