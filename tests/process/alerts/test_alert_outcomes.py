@@ -101,12 +101,17 @@ class FailingWebhook(OutcomeTest):
         self.ends_once(alert)
 
     def test_a_lone_failure_right_after_a_success_alerts_at_its_second_attempt(self):
+        def answer(call):
+            is_good = b"".join(call.pieces()) == b"good"
+            if not is_good:  # both posts are under way at once
+                wait_until(lambda: watcher.metric('webhook_deliveries_total{webhook="acme"}'), "the success counts first")
+            call.wfile.write(status_line(200 if is_good else 500))
         receiver = self.service()
-        receiver.scripts["/"] = lambda call: call.wfile.write(status_line(200 if b"".join(call.pieces()) == b"good" else 500))
+        receiver.scripts["/"] = answer
         self.local("topic create out --partitions 1")
         self.local(f"gateway webhook add acme --topic out --url http://127.0.0.1:{receiver.port}")
-        self.watcher()
-        self.local("produce out --key a", given=b"good\nbad\n")
+        watcher = self.watcher()
+        self.local("produce out", given=b"good\nbad\n")
         self.assertEqual(wait_until(self.hook.alerts, "the alert", ALERT_LIMIT_S)[0]["code"], "gateway_webhook_failing")
 
     def test_a_410_alerts_until_the_queue_is_resumed(self):
