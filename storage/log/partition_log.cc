@@ -1,357 +1,282 @@
 #include "storage/log/partition_log.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
 
 #include "protocol/base/check.h"
-#include "storage/log/batch_times.h"
-#include "storage/log/log_impl.h"
+#include "storage/log/read/reads.h"
+#include "storage/log/write/run_write.h"
+#include "storage/log/write/syncer.h"
 
 namespace sluice::storage {
 
-PartitionLog::Impl::Impl(std::shared_ptr<FilePool> files, std::string directory, LogOptions options)
-    : files_(std::move(files)), directory_(std::move(directory)), options_(options) {
-  options_.index_interval_bytes = std::max<std::uint64_t>(options_.index_interval_bytes, 1);
+class PartitionLog::Impl : public LogParts {
+ public:
+  Impl(std::shared_ptr<FilePool> files, std::string path, LogOptions given)
+      : LogParts{std::move(given), {std::move(files), std::move(path)}} {}
+
+  LogWriter writer{*this};
+  Spiller spiller{*this, writer};
+  Syncer syncer{*this, spiller};
+};
+
+PartitionLog::PartitionLog(std::shared_ptr<FilePool> files, std::string directory, LogOptions options)
+    : impl_(std::make_shared<Impl>(std::move(files), std::move(directory), std::move(options))) {
+  impl_->options.index_interval_bytes = std::max<std::uint64_t>(impl_->options.index_interval_bytes, 1);
+  impl_->directory.set_owner(impl_);
 }
 
-PartitionLog::Impl::~Impl() {
-  files_->tails().note(*this, 0);
-  if (runs_ && runs_->allocated_bytes > 0) --files_->logs_with_runs();
+PartitionLog::~PartitionLog() {
+  impl_->directory.close();
+  impl_->syncer.drop_waiters();
+  impl_->spiller.drop_waiters();
+  impl_->writer.drop_waiters();
+  for (const Segment& segment : impl_->segments.live()) impl_->indexes.drop(segment.id);
 }
 
-void PartitionLog::Impl::close() {
-  alive_ = false;
-  waiting_syncs_.clear();
-  waiting_spills_.clear();
-  waiting_writers_.clear();
-  removed_ = nullptr;
-  files_->drop_dead_waiters();
-  files_->forget_directory(directory_);
-  for (const Segment& segment : segments_) files_->indexes().erase(segment.id);
+void PartitionLog::create(Offset start) { open({.start_offset = start, .end_offset = start, .segments = {}}); }
+
+void PartitionLog::open(const LogState& state) {
+  CHECK(impl_->segments.empty() && impl_->tail.batches().size() == 0 && !impl_->first_use.has_begun(),
+        "a log is opened once");
+  impl_->segments.open(state);
+  impl_->tail.open(state);
+  impl_->spiller.open(state);
 }
 
-void PartitionLog::Impl::open(const LogState& state) {
-  CHECK(segments_.empty() && tail_.size() == 0 && !prepared_ && preparing_.expired(), "a log is opened once");
-  spilled_once_ = state.segments.empty();
-  start_ = state.start_offset;
-  spilled_end_ = end_ = state.end_offset;
-  segments_.reserve(state.segments.size());
-  for (const SegmentState& given : state.segments) {
-    segments_.push_back(make_segment(given));
-    segments_.back().closed = given.base < state.compaction.clean_end;
-    last_generation_ = std::max(last_generation_, given.generation);
-    if (given.first_aborted) aborts_end_ = end_;
-  }
-  compaction_ = state.compaction;
-  parent_unsynced_ = segments_.empty();
+void PartitionLog::append(SharedBytes batch, std::int64_t group_time_ms) {
+  impl_->runs.appended();
+  impl_->tail.append(std::move(batch), group_time_ms);
 }
 
-Segment PartitionLog::Impl::make_segment(const SegmentState& state) {
-  Segment segment;
-  segment.base = state.base;
-  segment.size_bytes = state.size_bytes;
-  segment.counted_ms = state.max_timestamp_ms;
-  segment.opened_ms = state.opened_ms;
-  segment.generation = state.generation;
-  segment.first_aborted = state.first_aborted;
-  segment.id = files_->indexes().new_id();
-  return segment;
+const std::string& PartitionLog::directory() const { return impl_->directory.path(); }
+const LogOptions& PartitionLog::options() const { return impl_->options; }
+
+void PartitionLog::set_segment_limits(std::uint64_t segment_bytes, std::int64_t segment_ms) {
+  impl_->options.segment_bytes = segment_bytes;
+  impl_->options.segment_ms = segment_ms;
 }
 
-SegmentState PartitionLog::Impl::state_of(const Segment& segment) {
-  return {segment.base,      segment.size_bytes, segment.counted_ms,
-          segment.opened_ms, segment.generation, segment.first_aborted};
-}
+// ---- Runs ----
 
-void PartitionLog::Impl::append(SharedBytes batch, std::int64_t group_time_ms) {
+bool PartitionLog::announce(const SharedBytes& batch, LogIndex entry, std::int64_t group_time_ms) {
   const auto header = parse_batch_header(batch);
-  CHECK(header && header->size_bytes == batch.size(), "only whole, checked batches are appended");
-  CHECK(header->base_offset == end_, "a batch is appended at the end of its log");
-  CHECK(header->last_offset_delta >= 0);
-  end_ = header->next_offset();
-  if (runs_ && !runs_->announced.empty()) runs_->announced.pop_front();
-  if (const auto abort = abort_of(*header, batch)) {
-    unspilled_aborts_.add(*abort);
-    aborts_end_ = end_;
-  }
-  tail_.push({.bytes = std::move(batch),
-              .base = header->base_offset,
-              .next = end_,
-              .max_ms = header->max_timestamp_ms,
-              // A copied filler must not make its segment young. With -1, a segment of fillers would never expire.
-              .counted_ms = header->filler() ? 0 : counted_time(header->max_timestamp_ms, group_time_ms),
-              .group_ms = group_time_ms});
+  if (!header || header->last_offset_delta < 0 || impl_->directory.abandoned() ||
+      impl_->segments.spill_generation() > 0)
+    return false;
+  if (header->base_offset != announced_end()) return false;
+  impl_->runs.announce({batch, header->base_offset, header->next_offset(), entry, group_time_ms});
+  return true;
 }
 
-std::uint64_t PartitionLog::Impl::size_bytes() const {
-  std::uint64_t size = tail_.unspilled_bytes();
-  for (const Segment& segment : segments_) size += segment.size_bytes;
-  return size;
+Offset PartitionLog::announced_end() const {
+  return impl_->runs.has_announced() ? impl_->runs.announced().back().next : end_offset();
 }
 
-std::size_t PartitionLog::Impl::segment_of(Offset offset) const {
-  const auto behind = std::upper_bound(segments_.begin(), segments_.end(), offset,
-                                       [](Offset o, const Segment& segment) { return o < segment.base; });
-  if (behind == segments_.begin() || offset >= spilled_end_) return segments_.size();
-  return static_cast<std::size_t>(behind - segments_.begin()) - 1;
+void PartitionLog::write_run(Offset upto, std::size_t most_bytes, IoDone done) {
+  write_next_run(*impl_, impl_->writer, upto, most_bytes, std::move(done));
 }
 
-Segment* PartitionLog::Impl::find_segment(std::uint64_t id) {
-  for (std::vector<Segment>* list : {&segments_, &garbage_}) {
-    const auto found = std::find_if(list->begin(), list->end(), [id](const Segment& s) { return s.id == id; });
-    if (found != list->end()) return &*found;
-  }
-  return nullptr;
+RunPlace PartitionLog::place_of(Offset base) const {
+  CHECK(base >= impl_->tail.end() && base < impl_->runs_end());
+  return impl_->runs.place_of(base);
 }
 
-SegmentView PartitionLog::Impl::view(std::size_t number) const {
-  const Segment& segment = segments_[number];
-  const Offset next = number + 1 < segments_.size() ? segments_[number + 1].base : spilled_end_;
-  return {segment.base, next, segment.size_bytes, segment.id, path_of(segment)};
+void PartitionLog::expect_run(const Run& run) {
+  if (run.next > impl_->segments.end()) impl_->runs.add(run);
 }
 
-LogState PartitionLog::Impl::spilled_state() const {
-  LogState state{.start_offset = start_, .end_offset = spilled_end_, .segments = {}, .compaction = compaction_};
-  state.segments.reserve(segments_.size());
-  for (const Segment& segment : segments_) state.segments.push_back(state_of(segment));
-  return state;
+Result<void> PartitionLog::append_run(const RunPlace& place, std::span<const BatchHeader> headers,
+                                      std::int64_t group_time_ms) {
+  return impl_->writer.append_run(place, headers, group_time_ms);
 }
 
-std::vector<PartitionLog::SegmentInfo> PartitionLog::Impl::segments() const {
+Offset PartitionLog::runs_end() const { return impl_->runs_end(); }
+void PartitionLog::cancel_runs(LogIndex from) { impl_->writer.cancel_runs(from); }
+std::vector<Run> PartitionLog::runs() const { return impl_->runs.all(); }
+void PartitionLog::leave_runs() { impl_->writer.leave_runs(); }
+bool PartitionLog::end_runs() { return impl_->writer.end_runs(); }
+
+// ---- Offsets and sizes ----
+
+Offset PartitionLog::start_offset() const { return impl_->segments.start(); }
+Offset PartitionLog::end_offset() const { return impl_->tail.end(); }
+std::uint64_t PartitionLog::size_bytes() const { return impl_->segments.live_bytes() + unspilled_bytes(); }
+std::size_t PartitionLog::unspilled_bytes() const { return impl_->tail.batches().unspilled_bytes(); }
+std::size_t PartitionLog::unspilled_batches() const { return impl_->tail.unspilled_count(); }
+std::int64_t PartitionLog::unspilled_since_ms() const { return impl_->tail.unspilled(0).group_ms; }
+std::size_t PartitionLog::memory_charge() const { return impl_->tail.memory_charge(); }
+
+std::vector<PartitionLog::SegmentInfo> PartitionLog::segments() const {
   std::vector<SegmentInfo> infos;
-  for (std::size_t i = 0; i < segments_.size(); ++i) {
-    const Segment& segment = segments_[i];
-    infos.push_back({segment.base, view(i).next, segment.size_bytes, segment.counted_ms});
+  for (std::size_t i = 0; i < impl_->segments.size(); ++i) {
+    const Segment& segment = impl_->segments[i];
+    infos.push_back({segment.base, impl_->segments.end_of(i), segment.size_bytes, segment.counted_ms});
   }
-  if (infos.empty() && tail_.has_unspilled()) infos.push_back({spilled_end_, spilled_end_, 0, -1});
+  if (infos.empty() && impl_->tail.batches().has_unspilled())
+    infos.push_back({impl_->segments.end(), impl_->segments.end(), 0, -1});
   // The records in memory will probably go to the active segment.
   if (infos.empty()) return infos;
   SegmentInfo& active = infos.back();
-  active.next = end_;
-  active.size_bytes += tail_.unspilled_bytes();
-  for (std::size_t i = tail_.spilled(); i < tail_.size(); ++i) {
-    active.max_timestamp_ms = std::max(active.max_timestamp_ms, tail_[i].counted_ms);
+  active.next = impl_->tail.end();
+  active.size_bytes += impl_->tail.batches().unspilled_bytes();
+  for (std::size_t i = 0; i < unspilled_batches(); ++i) {
+    active.max_timestamp_ms = std::max(active.max_timestamp_ms, impl_->tail.unspilled(i).counted_ms);
   }
   return infos;
 }
 
-void PartitionLog::Impl::advance_start(Offset start) {
-  CHECK(start <= end_, "the start stays within the log");
-  if (start <= start_) return;
-  start_ = start;
-  if (!spilling_) static_cast<void>(adopt_runs(end_));  // the next spill reports an error
-  tail_.drop_below(start);
-  note_tail();
-  collect_garbage();
+// ---- Reads ----
+
+void PartitionLog::read(Offset offset, std::size_t max_bytes, Offset limit, ReadCallback done) {
+  read_batches(*impl_, {offset, max_bytes, limit}, std::move(done));
 }
 
-void PartitionLog::Impl::skip_to(Offset offset) {
-  CHECK(offset > end_ && !tail_.has_unspilled() && !spilling_ && !syncing_ && !runs_to_come());
-  start_ = spilled_end_ = end_ = offset;
-  collect_garbage();
+void PartitionLog::read_committed(Offset offset, std::size_t max_bytes, Offset limit, ReadCallback done) {
+  read_committed_batches(*impl_, {offset, max_bytes, limit}, std::move(done));
 }
 
-void PartitionLog::Impl::collect_garbage() {
-  std::size_t count = 0;
-  while (count + 1 < segments_.size() && segments_[count + 1].base <= start_) ++count;
-  if (start_ >= spilled_end_ && may_begin_anew()) {
-    tail_.drop_all_below(start_);
-    spilled_end_ = tail_.size() > 0 ? tail_[0].base : end_;
-    count = segments_.size();
-    unspilled_aborts_.drop_below(spilled_end_);
-    forget_active();
-  }
-  for (std::size_t i = 0; i < count; ++i) segments_[i].deleted = true;
-  retire(0, count);
+void PartitionLog::read_heads(Offset offset, std::size_t max_bytes, Offset limit, ReadCallback done) {
+  read_committed_batches(*impl_, {offset, max_bytes, limit, ReadRequest::Extent::heads}, std::move(done));
 }
 
-void PartitionLog::Impl::when_writable(UniqueFunction<void()> then) {
-  if (std::exchange(writing_, true)) return waiting_writers_.push_back(std::move(then));
-  then();
+void PartitionLog::find_time(std::int64_t timestamp_ms, Offset from, Offset limit, BatchCallback done) {
+  search_time(*impl_, timestamp_ms, from, limit, std::move(done));
 }
 
-void PartitionLog::Impl::end_writing() {
-  writing_ = !waiting_writers_.empty();
-  if (!writing_) return;
-  auto next = std::move(waiting_writers_.front());
-  waiting_writers_.pop_front();
-  next();
+void PartitionLog::find_max_time(Offset limit, BatchesCallback done) {
+  search_max_time(*impl_, limit, std::move(done));
 }
 
-/// Drops what the next write to the active segment would need.
-void PartitionLog::Impl::forget_active() {
-  writer_ = nullptr;
-  writer_given_up_ = false;
-  last_block_ = {};
-  note_tail();
+// ---- Spills and syncs ----
+
+void PartitionLog::spill(IoDone done) { impl_->spiller.spill(Spiller::Kind::all, std::move(done)); }
+void PartitionLog::spill_hurriedly(IoDone done) { impl_->spiller.spill(Spiller::Kind::hurried, std::move(done)); }
+void PartitionLog::spill_oldest(IoDone done) { impl_->spiller.spill(Spiller::Kind::oldest, std::move(done)); }
+bool PartitionLog::spilled_once() const { return impl_->spiller.spilled_once(); }
+bool PartitionLog::spilling() const { return impl_->writer.spilling(); }
+bool PartitionLog::busy() const { return impl_->directory.busy(); }
+void PartitionLog::sync(Syncer::Synced done) { impl_->syncer.sync(std::move(done)); }
+bool PartitionLog::needs_sync() const { return impl_->syncer.needs_sync(); }
+LogState PartitionLog::spilled_state() const { return impl_->segments.state(); }
+
+void PartitionLog::mark() {
+  impl_->segments.drop_mark();
+  impl_->writer.collect_garbage();  // includes segments that a start found below the log's start
+  impl_->segments.mark(end_offset(), unspilled_batches() == 0);
 }
 
-/// Turns `count` segments into garbage.
-void PartitionLog::Impl::retire(std::size_t first, std::size_t count) {
-  for (std::size_t i = first; i < first + count; ++i) {
-    files_->indexes().erase(segments_[i].id);
-    garbage_.push_back(segments_[i]);
-  }
-  const auto from = segments_.begin() + static_cast<std::ptrdiff_t>(first);
-  segments_.erase(from, from + static_cast<std::ptrdiff_t>(count));
-  for (std::size_t i = garbage_.size() - count; i < garbage_.size(); ++i) trim_segment(garbage_[i]);
+void PartitionLog::drop_tail() {
+  impl_->tail.let_tail_go();
+  impl_->indexes.write_pending();
 }
 
-/// Whether the active segment can be removed once all of it lies below the start. That is so
-/// if no write to it is due, and no checkpoint waits for records that are only in memory.
-bool PartitionLog::Impl::may_begin_anew() const {
-  const bool checkpoint_waits = mark_ && !mark_->complete;
-  return (!segments_.empty() || tail_.has_unspilled()) && !spilling_ && !checkpoint_waits && !runs_to_come();
+// ---- Deletion ----
+
+void PartitionLog::advance_start(Offset start) { impl_->writer.advance_start(start); }
+bool PartitionLog::has_garbage() const { return !impl_->segments.garbage().empty(); }
+std::uint64_t PartitionLog::garbage_bytes() const { return impl_->segments.garbage_bytes(); }
+PartitionLog::Files PartitionLog::files() const { return impl_->segments.files(); }
+void PartitionLog::remove_garbage(IoDone done) { impl_->segments.remove_garbage(std::move(done)); }
+void PartitionLog::abandon() { impl_->writer.abandon(); }
+
+void PartitionLog::skip_to(Offset offset) {
+  CHECK(!impl_->syncer.syncing());
+  impl_->writer.skip_to(offset);
 }
 
-std::uint64_t PartitionLog::Impl::garbage_bytes() const {
-  std::uint64_t bytes = 0;
-  for (const Segment& segment : garbage_) bytes += segment.size_bytes;
-  return bytes;
+void PartitionLog::remove_deleted(IoDone done) {
+  impl_->segments.drop_mark();  // of a checkpoint that has failed
+  impl_->writer.collect_garbage();
+  impl_->segments.remove_deleted(start_offset() == end_offset(), std::move(done));
 }
 
-PartitionLog::Files PartitionLog::Impl::files() const {
-  const std::size_t dead = garbage_.size() + unlinking_.segments;
-  return {size_bytes() - tail_.unspilled_bytes() + garbage_bytes() + unlinking_.bytes, segments_.size() + dead, dead};
+void PartitionLog::remove_all(IoDone done) {
+  abandon();
+  impl_->directory.remove_all(std::move(done));
 }
 
-void PartitionLog::Impl::remove_garbage(Done done) {
-  Files going;
-  std::vector<std::string> paths;
-  const auto end = garbage_.begin() + static_cast<std::ptrdiff_t>(std::exchange(removable_garbage_, 0));
-  for (auto segment = garbage_.begin(); segment != end; ++segment) {
-    going.bytes += segment->size_bytes;
-    ++going.segments;
-    paths.push_back(path_of(*segment));
-    paths.push_back(index_path(directory_, segment->base, segment->generation));
-  }
-  garbage_.erase(garbage_.begin(), end);
-  unlinking_.bytes += going.bytes;
-  unlinking_.segments += going.segments;
-  remove_files(paths, [this, going, done = std::move(done)](Result<void> removed) mutable {
-    unlinking_.bytes -= going.bytes;
-    unlinking_.segments -= going.segments;
-    done(std::move(removed));
+// ---- Compaction ----
+
+const CompactionState& PartitionLog::compaction() const { return impl_->segments.compaction(); }
+void PartitionLog::set_compaction(CompactionState state) { impl_->segments.compaction() = std::move(state); }
+void PartitionLog::replace(const SegmentState& segment, Offset next) { impl_->writer.replace(segment, next); }
+void PartitionLog::discard(Offset base, std::uint32_t generation) { impl_->writer.discard(base, generation); }
+
+void PartitionLog::roll() {
+  if (impl_->tail.batches().has_unspilled())
+    impl_->segments.roll_at(impl_->tail.end());
+  else if (!impl_->segments.empty())
+    impl_->segments.active().closed = true;
+}
+
+Offset PartitionLog::sealed_end() const {
+  if (impl_->segments.empty() || (impl_->segments.active().closed && !spilling() && !impl_->runs.more_to_come()))
+    return impl_->segments.end();
+  return impl_->segments.active().base;
+}
+
+std::optional<std::int64_t> PartitionLog::unsealed_since_ms() const {
+  if (!impl_->segments.empty() && !impl_->segments.active().closed) return impl_->segments.active().opened_ms;
+  if (impl_->tail.batches().has_unspilled()) return impl_->tail.unspilled(0).group_ms;
+  return std::nullopt;
+}
+
+void PartitionLog::remove_leftovers() {
+  impl_->first_use.prepare([](const Result<void>&) {});  // the next use of the files reports an error
+}
+
+/// The files that a crash left are removed first, because they may have this generation.
+void PartitionLog::new_generation(UniqueFunction<void(Result<std::uint32_t>)> done) {
+  impl_->first_use.prepare([log = impl_, done = std::move(done)](const Result<void>& prepared) mutable {
+    done(prepared.map([&log] { return log->segments.new_generation(); }));
   });
 }
 
-void PartitionLog::Impl::remove_deleted(Done done) {
-  mark_.reset();  // of a checkpoint that has failed
-  collect_garbage();
-  // The last checkpoint still needs the live records of the segments that compaction has replaced.
-  const auto kept =
-      std::ranges::partition(garbage_, [this](const Segment& one) { return one.deleted || start_ == end_; });
-  removable_garbage_ = garbage_.size() - kept.size();
-  remove_garbage(std::move(done));
+void PartitionLog::begin_anew() {
+  CHECK(!impl_->syncer.syncing());
+  impl_->writer.begin_anew();
 }
 
-void PartitionLog::Impl::let_tail_go() {
-  tail_.drop_spilled();
-  last_block_ = {};
-  note_tail();
+// ---- Damage. The folder `repair` has the readers of damaged files ----
+
+std::optional<StoredSegment> PartitionLog::segment_at(Offset offset) const {
+  return impl_->segments.segment_at(offset);
 }
 
-void PartitionLog::Impl::drop_tail() {
-  let_tail_go();
-  write_pending_index();
+bool PartitionLog::has_segment(const SegmentState& segment) const {
+  const auto found = segment_at(segment.base);
+  return found && found->state.base == segment.base && found->state.generation == segment.generation;
 }
 
-Error PartitionLog::Impl::gone() const { return {Errc::unknown_topic, "the partition was deleted"}; }
+void PartitionLog::suspect(Offset offset) {
+  if (const std::size_t number = impl_->segments.number_of(offset); number < impl_->segments.size())
+    impl_->segments[number].suspect = true;
+}
 
-PartitionLog::PartitionLog(std::shared_ptr<FilePool> files, std::string directory, LogOptions options)
-    : impl_(std::make_shared<Impl>(std::move(files), std::move(directory), options)) {}
-PartitionLog::~PartitionLog() { impl_->close(); }
+bool PartitionLog::has_suspects() const { return std::ranges::any_of(impl_->segments.live(), &Segment::suspect); }
 
-void PartitionLog::create(Offset start) { impl_->open({.start_offset = start, .end_offset = start, .segments = {}}); }
-void PartitionLog::open(const LogState& state) { impl_->open(state); }
-void PartitionLog::append(SharedBytes batch, std::int64_t group_time_ms) {
-  impl_->append(std::move(batch), group_time_ms);
+std::vector<Offset> PartitionLog::take_suspects() {
+  std::vector<Offset> bases;
+  for (Segment& segment : impl_->segments.live())
+    if (std::exchange(segment.suspect, false)) bases.push_back(segment.base);
+  return bases;
 }
-bool PartitionLog::announce(const SharedBytes& batch, LogIndex entry, std::int64_t group_time_ms) {
-  return impl_->announce(batch, entry, group_time_ms);
+
+void PartitionLog::renew_index(Offset offset) {
+  impl_->first_use.prepare([log = impl_, offset](const Result<void>& prepared) {
+    const std::size_t number = log->segments.number_of(offset);
+    if (!prepared || number == log->segments.size()) return;
+    log->indexes.drop(log->segments[number].id);
+    log->indexes.with_index(log->segments.view(number), [](const std::shared_ptr<SegmentIndex>&) {});
+  });
 }
-Offset PartitionLog::announced_end() const { return impl_->announced_end(); }
-Offset PartitionLog::runs_end() const { return impl_->runs_end(); }
-void PartitionLog::write_run(Offset upto, std::size_t most_bytes, UniqueFunction<void(Result<void>)> done) {
-  impl_->write_run(upto, most_bytes, std::move(done));
+
+void PartitionLog::flush_index() { impl_->indexes.flush(); }
+
+Result<void> PartitionLog::restore_directory() {
+  impl_->directory.note_lost();
+  return impl_->directory.make();
 }
-RunPlace PartitionLog::place_of(Offset base) const { return impl_->place_of(base); }
-void PartitionLog::cancel_runs(LogIndex from) { impl_->cancel_runs(from); }
-void PartitionLog::expect_run(const Run& run) { impl_->expect_run(run); }
-Result<void> PartitionLog::append_run(const RunPlace& place, std::span<const BatchHeader> headers,
-                                      std::int64_t group_time_ms) {
-  return impl_->append_run(place, headers, group_time_ms);
-}
-std::vector<Run> PartitionLog::runs() const { return impl_->runs(); }
-void PartitionLog::leave_runs() { impl_->leave_runs(); }
-bool PartitionLog::end_runs() { return impl_->end_runs(); }
-Offset PartitionLog::start_offset() const { return impl_->start(); }
-Offset PartitionLog::end_offset() const { return impl_->end(); }
-std::uint64_t PartitionLog::size_bytes() const { return impl_->size_bytes(); }
-std::size_t PartitionLog::unspilled_bytes() const { return impl_->tail().unspilled_bytes(); }
-std::int64_t PartitionLog::unspilled_since_ms() const { return impl_->tail()[impl_->tail().spilled()].group_ms; }
-bool PartitionLog::spilled_once() const { return impl_->spilled_once(); }
-std::size_t PartitionLog::unspilled_batches() const { return impl_->tail().size() - impl_->tail().spilled(); }
-std::size_t PartitionLog::memory_charge() const { return impl_->memory_charge(); }
-void PartitionLog::read(Offset offset, std::size_t max_bytes, Offset limit,
-                        UniqueFunction<void(Result<LogRead>)> done) {
-  impl_->read(offset, max_bytes, limit, std::move(done));
-}
-void PartitionLog::read_committed(Offset offset, std::size_t max_bytes, Offset limit,
-                                  UniqueFunction<void(Result<LogRead>)> done) {
-  impl_->read_committed(offset, max_bytes, limit, std::move(done), Impl::Extent::whole);
-}
-void PartitionLog::read_heads(Offset offset, std::size_t max_bytes, Offset limit,
-                              UniqueFunction<void(Result<LogRead>)> done) {
-  impl_->read_committed(offset, max_bytes, limit, std::move(done), Impl::Extent::heads);
-}
-void PartitionLog::find_time(std::int64_t timestamp_ms, Offset from, Offset limit,
-                             UniqueFunction<void(Result<std::optional<SharedBytes>>)> done) {
-  impl_->find_time(timestamp_ms, from, limit, std::move(done));
-}
-void PartitionLog::find_max_time(Offset limit, UniqueFunction<void(Result<std::vector<SharedBytes>>)> done) {
-  impl_->find_max_time(limit, std::move(done));
-}
-void PartitionLog::spill(UniqueFunction<void(Result<void>)> done) { impl_->spill(std::move(done)); }
-void PartitionLog::spill_hurriedly(UniqueFunction<void(Result<void>)> done) {
-  impl_->spill(std::move(done), Impl::SpillKind::hurried);
-}
-void PartitionLog::spill_oldest(UniqueFunction<void(Result<void>)> done) {
-  impl_->spill(std::move(done), Impl::SpillKind::oldest);
-}
-bool PartitionLog::spilling() const { return impl_->spilling(); }
-void PartitionLog::mark() { impl_->mark(); }
-void PartitionLog::set_segment_limits(std::uint64_t bytes, std::int64_t ms) { impl_->set_segment_limits(bytes, ms); }
-void PartitionLog::sync(UniqueFunction<void(Result<LogState>)> done) { impl_->sync(std::move(done)); }
-bool PartitionLog::needs_sync() const { return impl_->needs_sync(); }
-LogState PartitionLog::spilled_state() const { return impl_->spilled_state(); }
-void PartitionLog::advance_start(Offset start) { impl_->advance_start(start); }
-void PartitionLog::skip_to(Offset offset) { impl_->skip_to(offset); }
-bool PartitionLog::busy() const { return impl_->busy(); }
-bool PartitionLog::has_garbage() const { return impl_->has_garbage(); }
-std::uint64_t PartitionLog::garbage_bytes() const { return impl_->garbage_bytes(); }
-PartitionLog::Files PartitionLog::files() const { return impl_->files(); }
-void PartitionLog::remove_garbage(UniqueFunction<void(Result<void>)> done) { impl_->remove_garbage(std::move(done)); }
-void PartitionLog::remove_deleted(UniqueFunction<void(Result<void>)> done) { impl_->remove_deleted(std::move(done)); }
-void PartitionLog::abandon() { impl_->abandon(); }
-void PartitionLog::remove_all(UniqueFunction<void(Result<void>)> done) { impl_->remove_all(std::move(done)); }
-std::vector<PartitionLog::SegmentInfo> PartitionLog::segments() const { return impl_->segments(); }
-void PartitionLog::drop_tail() { impl_->drop_tail(); }
-const CompactionState& PartitionLog::compaction() const { return impl_->compaction(); }
-void PartitionLog::set_compaction(CompactionState state) { impl_->compaction() = std::move(state); }
-void PartitionLog::roll() { impl_->roll(); }
-Offset PartitionLog::sealed_end() const { return impl_->sealed_end(); }
-std::optional<std::int64_t> PartitionLog::unsealed_since_ms() const { return impl_->unsealed_since_ms(); }
-const std::string& PartitionLog::directory() const { return impl_->directory(); }
-const LogOptions& PartitionLog::options() const { return impl_->options(); }
-void PartitionLog::remove_leftovers() { impl_->remove_leftovers(); }
-void PartitionLog::new_generation(UniqueFunction<void(Result<std::uint32_t>)> done) {
-  impl_->new_generation(std::move(done));
-}
-void PartitionLog::replace(const SegmentState& segment, Offset next) { impl_->replace(segment, next); }
-void PartitionLog::discard(Offset base, std::uint32_t generation) { impl_->discard(base, generation); }
-void PartitionLog::begin_anew() { impl_->begin_anew(); }
 
 }  // namespace sluice::storage

@@ -11,6 +11,7 @@
 #include "protocol/base/error.h"
 #include "protocol/base/ids.h"
 #include "protocol/base/record_batch.h"
+#include "storage/io/disk.h"
 #include "storage/log/index_format.h"
 
 namespace sluice::storage {
@@ -40,6 +41,9 @@ struct SegmentView {
   std::uint64_t id = 0;
   std::string path;
 };
+
+/// Rounds up to the size that a direct write needs.
+inline std::uint64_t whole_blocks(std::uint64_t bytes) { return (bytes + kDiskBlock - 1) / kDiskBlock * kDiskBlock; }
 
 std::string segment_path(std::string_view directory, Offset base, std::uint32_t generation = 0);
 std::string index_path(std::string_view directory, Offset base, std::uint32_t generation = 0);

@@ -4,7 +4,7 @@
 // Invariants: the batches' offsets are contiguous, and the spilled ones come first. A slice is charged its whole
 // buffer; neighbours that share a buffer are charged once. Slices that use less than an eighth of their buffer are
 // dropped when they are spilled, since readers at the tail had them before that. An empty cache holds no memory.
-// Owner: PartitionLog.
+// Owner: LogTail.
 #pragma once
 
 #include <cstdint>
