@@ -6,7 +6,7 @@
 // grows with their number (Capture keeps what changes meanwhile). A partition that is deleted behind the index while
 // its log is synced is named as deleting; later it is in the file, and the replay deletes it again. The file counts
 // only once it is whole, synced and has its name. A failure to write for lack of space leaves the old checkpoint in
-// place; any other ends the process. Owner: Shard, whose turn calls step(). Thread safety: the shard's thread.
+// place; any other ends the process. Owner: CheckpointSchedule. Thread safety: the shard's thread.
 #pragma once
 
 #include <deque>

@@ -21,7 +21,7 @@
 // Invariants: one question and one disk operation are under way at most. The next batches arrive while the last ones
 // are written. A copy is abandoned if the Raft log grows, or has the checkpoint's last entry, or if somebody else closes
 // the replica.
-// Owner: Shard, whose turn calls step(). Thread safety: the shard's thread.
+// Owner: Copies, which calls step() in each turn. Thread safety: the shard's thread.
 #pragma once
 
 #include <map>

@@ -2,7 +2,7 @@
 //
 // A copy at full speed fills the disk's queue and the core, so producers would wait behind it. But a copy also has to
 // outrun the producers. So it gets a fixed rate, and on top of that a multiple of what they write.
-// Pure: the caller tells it how much the journal has written. Owner: Shard.
+// Pure: the caller tells it how much the journal has written. Owner: Copies.
 #pragma once
 
 #include <cstddef>

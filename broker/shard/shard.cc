@@ -6,7 +6,10 @@
 
 #include "broker/core/queues/spool_id.h"
 #include "broker/core/topics/telemetry_share.h"
+#include "broker/shard/applied_notes.h"
+#include "broker/shard/checkpoint_schedule.h"
 #include "broker/shard/compactor.h"
+#include "broker/shard/copies.h"
 #include "broker/shard/damage/healer.h"
 #include "broker/shard/group_directories.h"
 #include "broker/shard/journal_size.h"
@@ -42,16 +45,6 @@ ShardOptions fit_to_disk(ShardOptions options, storage::Disk& disk) {
              options.journal.capacity_bytes * options.shards >> 20, asked * options.shards >> 20,
              space->total_bytes >> 20);
   return options;
-}
-
-/// The replica whose urgent garbage has waited longest for a checkpoint.
-const Replica* most_urgent(const std::vector<std::unique_ptr<Replica>>& replicas) {
-  const Replica* first = nullptr;
-  for (const auto& one : replicas)
-    if (one->garbage().urgent && !one->stopped() && !one->held() && !one->recovering() &&
-        (first == nullptr || one->garbage().since < first->garbage().since))
-      first = one.get();
-  return first;
 }
 
 }  // namespace
@@ -93,7 +86,11 @@ Shard::Shard(ShardOptions options, ShardSeams seams)
       healer_(std::make_unique<Healer>(DamageSite{replicas_, context_, space_, seams_.ask},
                                        fmt::format("{}/shard-{}/scrub", options_.data_directory, options_.id.value),
                                        options_.scrub_period)),
-      reclaimer_(std::make_unique<Reclaimer>(replicas_, copiers_, context_, seams_.ask, *directories_)) {
+      checkpoints_(
+          std::make_unique<CheckpointSchedule>(site(), *compactor_, spill_pace_, std::bind_front(&Shard::fatal, this))),
+      copies_(std::make_unique<Copies>(site(), seams_.ask, *checkpoints_, *compactor_, *healer_,
+                                       std::bind_front(&Shard::open_after_copy, this))),
+      reclaimer_(std::make_unique<Reclaimer>(replicas_, copies_->copiers(), context_, seams_.ask, *directories_)) {
   if (!journal_is_beside_data(options_))
     journal_disk_.emplace(seams_.disk, seams_.clock, options_.journal.directory,
                           SpaceLimits{.journal_bytes = options_.journal.capacity_bytes * options_.shards}, nullptr);
@@ -105,13 +102,9 @@ Shard::Shard(ShardOptions options, ShardSeams seams)
   };
   for (RaftGroupId group : options_.groups)
     replicas_.push_back(std::make_unique<Replica>(group, group_directory(group), context_));
-  quiet_.resize(replicas_.size());
 }
 
-Shard::~Shard() {
-  if (tick_timer_ != 0) seams_.clock.cancel(tick_timer_);
-  if (pace_timer_ != 0) seams_.clock.cancel(pace_timer_);
-}
+Shard::~Shard() = default;
 
 std::string Shard::group_directory(RaftGroupId group) const { return directories_->path_of(group); }
 
@@ -166,6 +159,8 @@ Result<DamageReport> Shard::damage_of(RaftGroupId group, const PartitionId& part
   return healer_->damage_of(group, partition, request);
 }
 
+bool Shard::checkpoint(RaftGroupId group) { return checkpoints_->begin(group); }
+
 void Shard::fatal(const Error& error) {
   if (std::exchange(dead_, true)) return;
   for (auto& replica : replicas_) replica->stop_requests({Errc::leadership_lost, "the node stops: " + error.message});
@@ -176,7 +171,7 @@ void Shard::fatal(const Error& error) {
 
 bool Shard::turn() {
   if (dead_) return false;
-  finished_checkpointer_.reset();
+  checkpoints_->drop_finished();
   // Leaders tick first: after a pause they must step down before they serve.
   bool worked = tick_due();
   worked |= seams_.disk.poll() > 0;
@@ -198,12 +193,10 @@ bool Shard::turn() {
       worked = true;
       break;  // another group's in the next turn
     }
-  if (!dead_ && context_.send) worked |= catch_up();
+  if (!dead_ && context_.send) worked |= copies_->step();
   if (!dead_ && !leaving_.empty()) worked |= remove_closed();
   if (!dead_) relieve_pressure();
-  if (const Replica* const urgent = most_urgent(replicas_)) checkpoint(urgent->group());
-  if (!dead_ && checkpointer_) worked |= checkpointer_->step();
-  if (!dead_ && !checkpointer_ && quiet_due_) worked |= quiet_due_ = checkpoint_quiet();
+  worked |= checkpoints_->step();
   if (!dead_ && !draining_ && compactor_->has_work()) worked |= compactor_->step();
   if (!dead_ && !draining_ && healer_->has_work()) worked |= healer_->step();
   if (!dead_) arm_tick_timer();
@@ -266,11 +259,7 @@ std::size_t Shard::appends_allowed() {
   const bool waiting = std::ranges::any_of(replicas_, [](const auto& replica) { return replica->wants_to_append(); });
   if (!waiting) return entries;
   if (entries > 0) pace_.appended(now);
-  if (const auto again = pace_.again_at(); again && pace_timer_ == 0)
-    pace_timer_ = seams_.clock.call_at(*again, [this] {
-      pace_timer_ = 0;
-      seams_.wake();
-    });
+  if (const auto again = pace_.again_at(); again && !next_append_.is_set()) next_append_.set(*again - now);
   return entries;
 }
 
@@ -284,14 +273,14 @@ void Shard::journal_durable(std::uint64_t sequence) {
 /// One timer at a time, however much becomes durable meanwhile.
 void Shard::arm_idle_mark() {
   if (std::exchange(idle_mark_armed_, true)) return;
-  seams_.clock.call_at(durable_at_ + kIdleMarkAfter, [this, alive = std::weak_ptr(alive_)] {
-    if (alive.expired() || dead_) return;
+  seams_.clock.call_at(durable_at_ + kIdleMarkAfter, life_.guard([this] {
+    if (dead_) return;
     idle_mark_armed_ = false;
     if (!journal_->clean()) return;  // what is under way arms it again
     if (seams_.clock.steady() < durable_at_ + kIdleMarkAfter) return arm_idle_mark();
     journal_->mark_idle();
     seams_.wake();
-  });
+  }));
 }
 
 void Shard::journal_failed(const Error& error) { fatal(error); }
@@ -316,37 +305,27 @@ void Shard::arm_tick_timer() {
   SteadyTime next = SteadyTime::max();
   for (const auto& replica : replicas_)
     if (!replica->stopped()) next = std::min<SteadyTime>(next, next_tick(*replica));
-  if (next == SteadyTime::max() || (tick_timer_ != 0 && next >= tick_at_)) return;
-  if (tick_timer_ != 0) seams_.clock.cancel(tick_timer_);
+  if (next == SteadyTime::max() || (next_tick_.is_set() && next >= tick_at_)) return;
   tick_at_ = next;
-  tick_timer_ = seams_.clock.call_at(next, [this] {
-    tick_timer_ = 0;
-    seams_.wake();
-  });
+  next_tick_.set(next - seams_.clock.steady());
 }
 
 // ---- Housekeeping, once a second ----
 
 void Shard::arm_housekeeping() {
-  seams_.clock.call_after(options_.housekeeping, [this, alive = std::weak_ptr(alive_)] {
-    if (alive.expired() || dead_) return;
+  seams_.clock.call_after(options_.housekeeping, life_.guard([this] {
+    if (dead_) return;
     housekeep();
     arm_housekeeping();
-  });
+  }));
 }
 
 void Shard::housekeep() {
   const SteadyTime now = seams_.clock.steady();
-  bool all_quiet = !compactor_->has_work();
-  for (std::size_t i = 0; i < replicas_.size(); ++i) {
-    Replica& replica = *replicas_[i];
-    if (quiet_[i].applied != replica.applied_index()) quiet_[i] = {replica.applied_index(), now};
-    all_quiet &= now - quiet_[i].since >= options_.idle_checkpoint && !replica.wants_checkpoint();
-  }
+  bool all_quiet = checkpoints_->look(now) && !compactor_->has_work();
   // Appends to memory topics are in no Raft log.
   all_quiet &= std::exchange(appends_seen_, context_.counters.appended_batches) == context_.counters.appended_batches;
-  quiet_due_ = true;
-  if (all_quiet && !checkpointer_ && !std::exchange(memory_freed_, true)) free_memory();
+  if (all_quiet && !checkpoints_->under_way() && !std::exchange(memory_freed_, true)) free_memory();
   if (memory_freed_) {  // what was still in use then
     journal_->trim_memory();
     storage::let_go(*context_.files);
@@ -368,16 +347,6 @@ void Shard::housekeep() {
     for (auto& replica : replicas_) replica->expire({clock_trusted, options_.producer_expiry_ms});
   }
   seams_.wake();
-}
-
-/// Starts a checkpoint of a group that has been quiet for long and has something new; false: there is none.
-bool Shard::checkpoint_quiet() {
-  const SteadyTime now = seams_.clock.steady();
-  for (std::size_t i = 0; i < replicas_.size(); ++i)
-    if (now - quiet_[i].since >= options_.idle_checkpoint && quiet_[i].applied == replicas_[i]->applied_index() &&
-        checkpoint(replicas_[i]->group()))
-      return true;
-  return false;
 }
 
 /// A disk that does not answer is as good as gone: nothing is acknowledged meanwhile, and nobody else can take over
@@ -416,6 +385,56 @@ bool Shard::trusts_clock() {
   return clocks_.trusted() && !context_.time.is_disputed();
 }
 
+// ---- Other nodes ----
+
+void Shard::receive(RaftGroupId group, RaftMessage message) {
+  Replica* const replica = dead_ ? nullptr : this->replica(group);
+  if (replica != nullptr) replica->receive(std::move(message));
+}
+
+void Shard::was_paused() {
+  followers_tick_from_ = std::chrono::duration_cast<Millis>(seams_.clock.steady()) + Millis(options_.raft.heartbeat_ms);
+}
+
+std::string Shard::probe_path() const {
+  return fmt::format("{}/shard-{}/probe", options_.data_directory, options_.id.value);
+}
+
+NodeFaults Shard::look_for_faults() {
+  // A journal can also wait for its next file, so the time of its last progress identifies the wait.
+  const bool owes = !journal_->clean() && !journal_->waits_for_space();
+  const std::uint64_t owed = owes ? static_cast<std::uint64_t>(durable_at_.count()) + 1 : 0;
+  NodeFaults faults{.disk_full = disk_full(), .disk_slow = syncs_.is_slow(owed, seams_.clock.steady())};
+  if (probes_.empty()) {
+    const auto notes = [this] { return applied_notes_of(replicas_); };
+    probes_.emplace_back(probe_path(), notes);
+    if (journal_disk_) probes_.emplace_back(options_.journal.directory + ".probe", notes);
+  }
+  if (!draining_ && !dead_)
+    for (DiskProbe& probe : probes_) faults.disk_slow |= probe.is_slow(seams_.disk, seams_.clock.steady());
+  healer_->keep_marks();
+  for (const auto& replica : replicas_)
+    if (replica->damaged()) faults.damaged.insert(replica->group());
+  if (seams_.disk.in_flight() > 0) seams_.wake();
+  faults.clock_ahead = std::chrono::round<std::chrono::minutes>(context_.time.ahead(seams_.clock));
+  return faults;
+}
+
+std::vector<GroupMessage> Shard::beats_for(NodeId node) {
+  std::vector<GroupMessage> beats;
+  for (auto& replica : replicas_)
+    if (auto beat = replica->beat_for(node)) beats.push_back({replica->group(), std::move(*beat)});
+  return beats;
+}
+
+void Shard::attach(RaftGroupId group, RaftMessage append, std::size_t max_bytes, GroupLog::Attached done) {
+  Replica* const replica = this->replica(group);
+  if (replica == nullptr) return done(fail(Errc::not_leader, fmt::format("group {} is not here", group.value)));
+  replica->attach(std::move(append), max_bytes, std::move(done));
+}
+
+void Shard::answer(const CopyQuestion& question, CopyAnswered done) { copies_->answer(question, std::move(done)); }
+
 // ---- Drain ----
 
 void Shard::drain(UniqueFunction<void()> done) {
@@ -425,7 +444,7 @@ void Shard::drain(UniqueFunction<void()> done) {
 }
 
 void Shard::continue_drain() {
-  if (checkpointer_ || !drained_) return;
+  if (checkpoints_->under_way() || !drained_) return;
   if (std::ranges::any_of(replicas_, [](const auto& replica) { return replica->log().waits_for_runs(); })) return;
   // Records that the disk has no room for were acknowledged to nobody, and are given up.
   if (!journal_->clean() && !journal_->waits_for_space()) return;

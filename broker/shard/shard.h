@@ -8,7 +8,6 @@
 // recover() on.
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -22,62 +21,28 @@
 #include "broker/core/cluster/node_faults.h"
 #include "broker/core/partition/damage_report.h"
 #include "broker/group/apply_observer.h"
-#include "broker/group/checkpointer.h"
 #include "broker/group/replica.h"
 #include "broker/shard/append_pace.h"
 #include "broker/shard/copier.h"
-#include "broker/shard/copy_pace.h"
 #include "broker/shard/disk_probe.h"
 #include "broker/shard/peer_host.h"
 #include "broker/shard/shard_report.h"
+#include "broker/shard/shard_site.h"
 #include "broker/shard/space_guard.h"
 #include "broker/shard/spill_pace.h"
 #include "broker/shard/sync_watch.h"
+#include "protocol/base/deadline.h"
+#include "protocol/base/lifetime.h"
 #include "storage/journal/journal.h"
-#include "storage/log/compaction/options.h"
 
 namespace sluice::broker {
 
+class CheckpointSchedule;
 class Compactor;
+class Copies;
 class Healer;
 class GroupDirectories;
 class Reclaimer;
-
-struct ShardOptions {
-  ShardId id;
-  std::uint32_t shards = 1;  ///< of the node: they share its disks
-  NodeId node;
-  std::string cluster_id;
-  std::string data_directory;       ///< DATA; groups live in DATA/group-G
-  std::vector<RaftGroupId> groups;  ///< pinned to this shard, and on its disk at the start
-  RaftConfiguration members;        ///< of groups that format() makes; empty: this node alone
-  bool invited = false;             ///< format() makes empty replicas, which copy their groups from other nodes
-  bool finds_groups = false;        ///< a start also opens the replicas that `groups` lacks
-  bool copies_older_checkpoints =
-      false;  ///< than invite() allows. Unsafe; a test sets it to show that its checks can fail
-  storage::JournalOptions journal;
-  storage::LogOptions log;
-  storage::CompactionOptions compaction = {};
-  RaftOptions raft;
-  DirectWriteOptions direct_writes;
-  std::size_t max_open_files = 1024;
-  std::size_t max_tail_bytes = 32U << 20;          ///< spilled data that logs keep for readers
-  std::size_t max_memory_topic_bytes = 64U << 20;  ///< what memory topics hold
-  std::size_t spill_bytes = 16U << 20;             ///< unspilled memory that starts the spill
-  std::size_t max_unspilled_bytes = 96U << 20;     ///< of one group; applying waits for the spill beyond it
-  std::uint64_t copy_bytes_per_s = 64U << 20;      ///< see CopyPace
-  std::uint64_t checkpoint_entries = 10'000;       ///< entries retained by a group that start a checkpoint
-  std::size_t checkpoint_logs_at_once = 64;        ///< that a checkpoint syncs
-  Millis idle_checkpoint{10'000};  ///< quiet time after which a group is checkpointed and frees its tails
-  Millis retention_check{60'000};
-  Millis scrub_period{0};  ///< 0: the scrubber is off
-  Millis housekeeping{1'000};
-  Nanos clocks_agree_for = kClocksAgreeFor;
-  std::int64_t producer_expiry_ms = 24LL * 3600 * 1000;
-  std::uint64_t min_free_bytes = 64ULL << 20;  ///< produce is refused below this plus what is unspilled
-  std::uint64_t reserve_bytes = 16ULL << 20;   ///< keeps commands possible on a full disk
-  EntryWitness witness = {};                   ///< only simulators have one
-};
 
 /// What a shard needs of the world.
 struct ShardSeams {
@@ -94,9 +59,6 @@ struct ShardSeams {
   UniqueFunction<void(RaftGroupId, RaftMessage)> send = {};  ///< to other nodes, see ReplicaContext; may be empty
   AskForCopy ask = {};                                       ///< may be empty if `send` is
 };
-
-/// The only file in the directory of a replica that has no checkpoint yet. It is empty, or has an index in decimal digits.
-inline constexpr std::string_view kInvitedFile = "invited";
 
 class Shard final : public storage::JournalObserver, public PeerHost {
  public:
@@ -192,34 +154,15 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   void journal_failed(const Error& error) override;
 
  private:
+  ShardSite site() { return {options_, replicas_, context_, space_, draining_, dead_}; }
   std::string group_directory(RaftGroupId group) const;
-  struct Loaded {
-    Checkpoint checkpoint;
-    LogIndex newest;  ///< index of the newest file, which is damaged when it is not the checkpoint's
-  };
-  Result<std::optional<Loaded>> load_checkpoint(RaftGroupId group);
-  struct Opened {
-    storage::JournalProof proof;
-    LogIndex newest;  ///< as in Loaded
-  };
-  Result<Opened> load(Replica& replica, bool of_any_cluster = false);
-  Result<void> start_journal();
   Result<void> start_groups();
   Result<void> open(RaftGroupId group, const Replica::Legacy* legacy);
+  void open_after_copy(RaftGroupId group, Copier::Outcome outcome);
   Result<void> make_replica(RaftGroupId group, std::string_view file, ByteSpan content);
-  std::vector<std::byte> first_checkpoint(RaftGroupId group, RaftConfiguration members) const;
   Result<void> add_found_groups();
-  bool catch_up();
-  void begin_copy(Replica& replica);
-  bool continue_copy(std::unique_ptr<Copier>& copier);
   bool remove_closed();
   std::string probe_path() const;
-  std::string journal_id_path() const;
-  Result<void> check_journal_is_there() const;
-  Result<void> check_journal_id() const;
-  tl::unexpected<Error> journal_is_gone() const;
-  Result<void> keep_journal_id();
-  void report_unknown(const std::vector<storage::DirEntry>& entries, Replica& replica);
   Millis next_tick(const Replica& replica) const;
   bool tick_due();
   bool submit_pending();
@@ -230,19 +173,14 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   bool bound_spills(bool behind);
   void spill_step(std::size_t excess_bytes);
   Replica* next_to_spill(bool for_memory);
-  void begin_due_checkpoint(bool paced);
   void relieve_pressure();
   void check_space(std::size_t unspilled_bytes);
   void try_again();
-  void repeat_checkpoint();
-  bool wants_room_back(const Garbage& garbage) const;
   void arm_housekeeping();
   void housekeep();
   bool apply_committed();
-  bool checkpoint_quiet();
   void free_memory();
   std::uint64_t largest_checkpoint() const;
-  void checkpoint_done(Result<void> result);
   void fatal(const Error& error);
   void continue_drain();
 
@@ -257,16 +195,11 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   SteadyTime try_again_at_{0};              ///< what had no space
   SteadyTime next_release_{0};              ///< of the reserve, for the journal
   std::optional<SteadyTime> full_since_;
-  std::optional<RaftGroupId> checkpoint_refused_;  ///< it had no space
-  SteadyTime next_checkpoint_{0};                  ///< none begins before
-  std::unique_ptr<Checkpointer> checkpointer_;
-  std::unique_ptr<Checkpointer> finished_checkpointer_;  ///< destroyed in the next turn, not inside its own callback
-  CopyPace copy_pace_{options_.copy_bytes_per_s};        ///< of the copies that other nodes take
-  std::array<std::unique_ptr<Copier>, 2> copiers_;       ///< for a voter that catches up, and for a move
-  std::map<RaftGroupId, LogIndex> invited_at_;           ///< of empty replicas
-  std::map<RaftGroupId, SteadyTime> copies_again_at_;    ///< of groups whose stuck copy has given way
+  SpillPace spill_pace_;
   std::unique_ptr<Compactor> compactor_;
   std::unique_ptr<Healer> healer_;
+  std::unique_ptr<CheckpointSchedule> checkpoints_;
+  std::unique_ptr<Copies> copies_;
   std::unique_ptr<Reclaimer> reclaimer_;
   struct Leaving {
     LogIndex left_at;
@@ -281,12 +214,11 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   bool recovering_ = true;         ///< a group was, when it was last looked at
   std::size_t put_off_ = 0;        ///< unspilled bytes that the journal held at the start, and that may wait
   std::uint64_t append_room_ = 0;  ///< of the journal, at the start of this turn
-  Clock::TimerId tick_timer_ = 0;
+  Deadline next_tick_{seams_.clock, [this] { seams_.wake(); }};
   SteadyTime tick_at_{0};
   Millis followers_tick_from_{0};  ///< after a pause
-  SpillPace spill_pace_;
   AppendPace pace_;
-  Clock::TimerId pace_timer_ = 0;
+  Deadline next_append_{seams_.clock, [this] { seams_.wake(); }};
   std::uint64_t slow_write_ = 0;  ///< the journal's oldest write when it was looked at last; 0: none
   Nanos slow_write_for_{0};       ///< for how long it has been seen
   SteadyTime write_checked_{0};
@@ -297,18 +229,12 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   ClockWatch clocks_{options_.clocks_agree_for};
   SyncWatch syncs_;
   std::vector<DiskProbe> probes_;  ///< of a member; one for each disk
-  struct Quiet {
-    LogIndex applied;
-    SteadyTime since{0};
-  };
-  std::vector<Quiet> quiet_;  ///< by replica
-  bool quiet_due_ = false;    ///< quiet groups are being checkpointed, one after the other
   std::uint64_t appends_seen_ = 0;
   bool memory_freed_ = false;  ///< since everything fell quiet
   UniqueFunction<void()> drained_;
   bool draining_ = false;
   bool dead_ = false;
-  std::shared_ptr<int> alive_ = std::make_shared<int>(0);
+  Lifetime life_;
 };
 
 }  // namespace sluice::broker

@@ -1,15 +1,62 @@
-// Shard, groups that open and close while it serves: new replicas and removed ones.
+// Shard, groups that open and close: at its start, after a copy, and when replicas move.
 #include <fmt/format.h>
 
 #include <algorithm>
 
+#include "broker/shard/applied_notes.h"
+#include "broker/shard/checkpoint_schedule.h"
 #include "broker/shard/compactor.h"
+#include "broker/shard/copies.h"
 #include "broker/shard/damage/healer.h"
 #include "broker/shard/group_directories.h"
+#include "broker/shard/replica_files.h"
 #include "broker/shard/shard.h"
+#include "broker/shard/shard_recovery.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
+
+// ---- The start ----
+
+Result<void> Shard::format() { return ShardRecovery(site()).format(); }
+
+Result<void> Shard::recover() {
+  if (const auto replayed = replay(); !replayed) return fail(replayed.error());
+  recover_applied_notes(seams_.disk, probe_path(), replicas_);
+  return ShardRecovery(site()).start_journal().and_then([this] { return start_groups(); });
+}
+
+Result<WallTime> Shard::replay(bool of_any_cluster, storage::JournalVisitor* reader) {
+  return add_found_groups().and_then([&] { return ShardRecovery(site()).replay(*copies_, of_any_cluster, reader); });
+}
+
+Result<void> Shard::start_alone(const MoreTerms& more_terms) {
+  return ShardRecovery(site()).start_alone(more_terms).and_then([this] { return start_groups(); });
+}
+
+/// A process may have ended before it listed a new replica, or before it renamed one that had left the list.
+Result<void> Shard::add_found_groups() {
+  if (!options_.finds_groups) return {};
+  return directories_->find().map([this](const std::vector<RaftGroupId>& groups) {
+    for (const RaftGroupId group : groups)
+      if (replica(group) == nullptr)
+        replicas_.push_back(std::make_unique<Replica>(group, group_directory(group), context_));
+  });
+}
+
+Result<void> Shard::start_groups() {
+  if (options_.finds_groups)
+    if (const auto begun = directories_->discard_leftovers(); !begun)
+      log_warn("the files of removed replicas stay: {}", begun.error().message);
+  started_at_ = seams_.clock.steady();
+  for (auto& replica : replicas_)
+    if (auto started = replica->start(); !started) return started;
+  arm_housekeeping();
+  seams_.wake();
+  return {};
+}
+
+// ---- Groups that come and go ----
 
 /// Starts a replica from its directory, in place of a closed one if there is one. With its `legacy`, the group's entries
 /// in the journal still count. Blocking.
@@ -21,9 +68,10 @@ Result<void> Shard::open(RaftGroupId group, const Replica::Legacy* legacy) {
   healer_->forget(group);
   place->reset();  // the closed replica returns its memory and its files first
   *place = std::make_unique<Replica>(group, group_directory(group), context_);
-  quiet_.resize(replicas_.size());
   Replica& replica = **place;
-  if (const auto opened = load(replica); !opened) return fail(opened.error());
+  const auto loaded = load_replica(seams_.disk, options_, replica);
+  if (!loaded) return fail(loaded.error());
+  if (loaded->invited_at) copies_->note_invitation(group, *loaded->invited_at);
   legacy != nullptr ? replica.succeed(*legacy) : journal_->restart(group, replica.applied_index());
   const storage::JournalVote vote = journal_->vote_of(group);
   replica.recovered_vote(vote);
@@ -37,6 +85,25 @@ Result<void> Shard::open(RaftGroupId group, const Replica::Legacy* legacy) {
   return {};
 }
 
+void Shard::open_after_copy(RaftGroupId group, Copier::Outcome outcome) {
+  if (leaving_.contains(group)) return;
+  const bool copied = outcome == Copier::Outcome::copied;
+  ++(copied ? context_.counters.copies : context_.counters.abandoned_copies);
+  const Replica::Legacy legacy = replica(group)->legacy();
+  std::vector<PartitionId> with_garbage;
+  for (const auto& [id, partition] : replica(group)->partitions())
+    if (copied && partition->log && partition->log->has_garbage()) with_garbage.push_back(id);
+  checkpoints_->drop_finished();
+  if (auto opened = open(group, outcome == Copier::Outcome::abandoned ? &legacy : nullptr); !opened)
+    fatal({opened.error().code, fmt::format("opening group {} again: {}", group.value, opened.error().message)});
+  // The new logs would remove the old segments only at their first use, which may never come after a trim.
+  for (const PartitionId& id : with_garbage)
+    if (const Partition* const partition = dead_ ? nullptr : replica(group)->find(id))
+      partition->log->remove_leftovers();
+}
+
+std::optional<CopyProgress> Shard::copy_progress(RaftGroupId group) const { return copies_->progress(group); }
+
 Result<void> Shard::invite(RaftGroupId group, LogIndex absent_at) {
   return make_replica(group, kInvitedFile, as_bytes(fmt::format("{}\n", absent_at.value)));
 }
@@ -46,15 +113,7 @@ Result<void> Shard::found(RaftGroupId group, const std::vector<NodeId>& voters) 
     return fail(Errc::conflict, fmt::format("this node has had a replica of group {}", group.value));
   RaftConfiguration members;
   for (const NodeId node : voters) members.push_back({node, fmt::format("node-{}", node.value), ServerRole::voter});
-  return make_replica(group, checkpoint_file_name(LogIndex(1)), first_checkpoint(group, std::move(members)));
-}
-
-std::vector<std::byte> Shard::first_checkpoint(RaftGroupId group, RaftConfiguration members) const {
-  Checkpoint first;
-  first.group = group;
-  first.cluster_id = options_.cluster_id;
-  first.snapshot = {LogIndex(1), Term(1), std::move(members), LogIndex(1)};
-  return encode_checkpoint(first);
+  return make_replica(group, checkpoint_file_name(LogIndex(1)), first_checkpoint(options_, group, std::move(members)));
 }
 
 Result<void> Shard::make_replica(RaftGroupId group, std::string_view file, ByteSpan content) {
@@ -81,17 +140,17 @@ bool Shard::remove_closed() {
   const auto closed = std::ranges::find_if(replicas_, [this](const auto& replica) {
     const RaftGroupId group = replica->group();
     return leaving_.contains(group) && replica->at_rest() && !copy_progress(group) &&
-           !(checkpointer_ && checkpointer_->group() == group);
+           checkpoints_->under_way() != group;
   });
   if (closed == replicas_.end()) return false;
   const RaftGroupId group = (*closed)->group();
   Leaving leaving = std::move(leaving_.extract(group).mapped());
-  finished_checkpointer_.reset();
-  quiet_.erase(quiet_.begin() + (closed - replicas_.begin()));
+  checkpoints_->drop_finished();
+  checkpoints_->forget(group);
   compactor_->forget(group);
   healer_->forget(group);
   replicas_.erase(closed);
-  copies_again_at_.erase(group);
+  copies_->forget(group);
   if (const auto removed = directories_->discard(group, leaving.left_at); !removed) {
     fatal(removed.error());
     return true;

@@ -1,8 +1,9 @@
-// Shard, behind the path of a record: spills and checkpoints begin when memory or the journal fills.
+// Shard, behind the path of a record: spills and checkpoints begin when memory, the journal or a disk fills. A write that
+// had no space is tried again once a second.
 #include <algorithm>
 #include <utility>
 
-#include "broker/shard/compactor.h"
+#include "broker/shard/checkpoint_schedule.h"
 #include "broker/shard/shard.h"
 #include "broker/shard/spill_bound.h"
 
@@ -12,16 +13,21 @@ namespace {
 constexpr Nanos kPressureEvery = std::chrono::milliseconds(20);
 constexpr Nanos kStartsWithin = std::chrono::seconds(2);
 
-/// An empty replica copies no checkpoint from before its invitation.
-bool owes_checkpoint_to_standby(const Replica& replica) {
+/// For room on a full disk.
+constexpr Nanos kProducersWait = std::chrono::seconds(5);
+constexpr Nanos kReleaseEvery = std::chrono::milliseconds(250);
+
+/// Whether a deletion or a trim needs this follower, which lacks only entries that are not committed.
+bool delays_deletion(const Replica& replica, const ApplyObserver& observer) {
   const GroupLog& log = replica.log();
-  return log.leads() && replica.checkpoint_index() < log.configuration_index() &&
-         std::ranges::any_of(
-             log.members(),
-             [&](const RaftServer& server) {
-               return server.role != ServerRole::voter &&
-                      log.acknowledged_by(server.id).value_or(LogIndex()) == LogIndex();
-             });
+  if (replica.stopped() || replica.held() || log.leads() || log.leader() == NodeId() || log.is_behind() ||
+      log.voters_room() == VotersRoom::enough)
+    return false;
+  return std::any_of(replica.partitions().begin(), replica.partitions().end(), [&](const auto& item) {
+    const Partition& partition = *item.second;
+    return observer.is_being_deleted(item.first) ||
+           (partition.log && partition.log->start_offset() > partition.state.start_offset());
+  });
 }
 
 }  // namespace
@@ -108,57 +114,58 @@ void Shard::relieve_pressure() {
   // While the journal is nearly full one checkpoint follows the other: when appends wait, nothing else may bring a
   // turn.
   const bool nearly_full = append_room_ * 4 <= journal_->capacity_bytes();
-  if (checkpointer_ || now < pressure_checked_ || (!nearly_full && now - pressure_checked_ < kPressureEvery)) return;
+  if (checkpoints_->under_way() || now < pressure_checked_ ||
+      (!nearly_full && now - pressure_checked_ < kPressureEvery))
+    return;
   // The journal that a start finds is as full as checkpoints let it get.
   if (serving_first && (recovering || (put_off_ > 0 && !nearly_full))) return;
   pressure_checked_ = now;
-  begin_due_checkpoint(paced);
+  checkpoints_->begin_due(paced);
 }
 
-void Shard::begin_due_checkpoint(bool paced) {
-  const auto begins_or_waits = [&](const Replica* replica) {
-    if (replica == nullptr || replica->stopped() || !replica->wants_checkpoint()) return false;
-    return (paced && !space_.scarce() && spill_pace_.delays_checkpoint(replica->group(), replica->unspilled_bytes())) ||
-           checkpoint(replica->group());
-  };
-  const auto usage = journal_->usage();
-  if (usage.used_bytes * 2 >= usage.capacity_bytes)
-    for (const RaftGroupId group : usage.oldest_pinned_by)
-      if (begins_or_waits(replica(group))) return;
-  for (auto& replica : replicas_)
-    if ((replica->entries_since_checkpoint() >= options_.checkpoint_entries || owes_checkpoint_to_standby(*replica)) &&
-        begins_or_waits(replica.get()))
-      return;
-  for (auto& replica : replicas_)
-    if ((wants_room_back(replica->garbage()) || compactor_->wants_checkpoint(*replica)) &&
-        begins_or_waits(replica.get()))
-      return;
-  spill_pace_.forget_checkpoint();
-}
-
-bool Shard::checkpoint(RaftGroupId group) {
-  Replica* const replica = this->replica(group);
-  if (checkpointer_ || dead_ || replica == nullptr || replica->stopped() || !replica->wants_checkpoint()) return false;
-  if (seams_.clock.steady() < next_checkpoint_) return false;
-  checkpointer_ = std::make_unique<Checkpointer>(*replica, context_, options_.checkpoint_logs_at_once,
-                                                 [this](Result<void> result) { checkpoint_done(std::move(result)); });
-  seams_.wake();
-  return true;
-}
-
-void Shard::checkpoint_done(Result<void> result) {
-  finished_checkpointer_ = std::move(checkpointer_);
-  checkpoint_refused_.reset();
-  if (result) ++context_.counters.checkpoints;
-  if (!result && result.error().code == Errc::no_space) {
-    ++context_.counters.checkpoints_without_space;
-    space_.write_refused(result.error().message);
-    checkpoint_refused_ = finished_checkpointer_->group();
-    next_checkpoint_ = try_again_at_;
-  } else if (!result) {
-    fatal(result.error());
+void Shard::check_space(std::size_t unspilled_bytes) {
+  SpaceGuard& journal_disk = journal_disk_ ? *journal_disk_ : space_;
+  if (journal_->waits_for_space()) journal_disk.write_refused(journal_->space_error());
+  space_.check(unspilled_bytes, largest_checkpoint());
+  if (journal_disk_) journal_disk_->check(0, 0);
+  journal_->set_small(journal_disk.scarce());
+  const SteadyTime now = seams_.clock.steady();
+  context_.disk_exhausted = space_.exhausted() || journal_disk.exhausted();
+  context_.reserve_spent = space_.spent();
+  context_.reserve_nearly_gone = space_.nearly_gone();
+  if (context_.reserve_nearly_gone)
+    for (const auto& one : replicas_) one->set_delays_deletion(delays_deletion(*one, context_.observer));
+  if (journal_->waits_for_space() && !journal_disk_ && now >= next_release_) {
+    next_release_ = now + kReleaseEvery;
+    // If all groups go on without this node, it keeps enough to free its disk later.
+    const bool is_needed = std::ranges::any_of(replicas_, [](const auto& one) {
+      return one->log().leads() || one->log().voters_room() != VotersRoom::enough;
+    });
+    if (space_.release(storage::kDiskBlock, is_needed ? SpaceGuard::Use::journal : SpaceGuard::Use::following))
+      journal_->retry();
   }
-  seams_.wake();
+  if (now < try_again_at_) return;
+  try_again_at_ = now + SpaceGuard::kRetryAfter;
+  try_again();
+}
+
+void Shard::try_again() {
+  const SteadyTime now = seams_.clock.steady();
+  if (!disk_full())
+    full_since_.reset();
+  else if (!full_since_)
+    full_since_ = now;
+  // Waiting producers get an error then. The write may still succeed later; their retries find it.
+  if (full_since_ && now - *full_since_ >= kProducersWait)
+    for (auto& replica : replicas_) replica->answer_unwritten(disk_full_error(), journal_->waits_for_space());
+  journal_->waits_for_space() ? journal_->retry() : journal_->maintain();
+  checkpoints_->try_again(try_again_at_);
+}
+
+std::uint64_t Shard::largest_checkpoint() const {
+  std::uint64_t largest = 0;
+  for (const auto& replica : replicas_) largest = std::max(largest, replica->checkpoint_bytes());
+  return largest;
 }
 
 }  // namespace sluice::broker
