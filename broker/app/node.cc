@@ -1,14 +1,9 @@
 #include "broker/app/node.h"
 
 #include <fmt/format.h>
-#include <pthread.h>
 #include <sched.h>
-#include <sys/resource.h>
 #include <unistd.h>
 
-#include <cerrno>
-#include <condition_variable>
-#include <cstring>
 #include <filesystem>
 #include <future>
 #include <mutex>
@@ -21,7 +16,6 @@
 #include "broker/group/direct_writes.h"
 #include "protocol/base/byte_sizes.h"
 #include "protocol/base/log.h"
-#include "protocol/base/start_thread.h"
 #include "protocol/transport/net/resolve.h"
 #include "protocol/transport/net/tcp.h"
 #include "protocol/transport/process/control_group.h"
@@ -72,53 +66,17 @@ void give_back_memory() {
   if (mi_collect != nullptr) mi_collect(true);
 }
 
-/// `top -H` and debuggers show this name.
-void name_this_thread(const std::string& name) { ::pthread_setname_np(::pthread_self(), name.c_str()); }
-
-/// Lowers the priority of the calling thread below the shards' threads, for machines without enough cores for all.
-void step_behind_others() {
-  constexpr int kNice = 10;
-  if (::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), kNice) != 0)
-    log_warn("the thread of long requests runs at the shards' priority: {}", std::strerror(errno));
-}
-
 }  // namespace
 
 Node::Node(Settings settings, Pause pause, std::function<void()> wake)
-    : settings_(std::move(settings)), pause_(std::move(pause)), wake_(std::move(wake)) {}
+    : settings_(std::move(settings)),
+      pause_(std::move(pause)),
+      membership_(settings_, identity_, certificates_, threads_, listeners_, pause_, std::move(wake)) {}
 Node::~Node() { stop(); }
 
 bool Node::sleep_through(Millis time) {
   std::this_thread::sleep_for(time);
   return false;
-}
-
-Result<void> Node::on_every_shard(const std::function<Result<void>(Thread&)>& step) {
-  std::vector<std::promise<Result<void>>> done(threads_.size());
-  for (std::size_t i = 0; i < threads_.size(); ++i)
-    threads_[i]->loop.post([&step, &thread = *threads_[i], &promise = done[i]] { promise.set_value(step(thread)); });
-  Result<void> first;
-  for (auto& promise : done) {
-    Result<void> result = promise.get_future().get();
-    if (!result && first) first = std::move(result);
-  }
-  return first;
-}
-
-void Node::wait_for_every_shard(const std::function<void(Thread&, std::function<void()> done)>& step) {
-  std::mutex mutex;
-  std::condition_variable changed;
-  std::size_t waiting = threads_.size();
-  for (auto& thread : threads_)
-    thread->loop.post([&, &on = *thread] {
-      step(on, [&] {
-        const std::lock_guard lock(mutex);
-        --waiting;
-        changed.notify_one();
-      });
-    });
-  std::unique_lock lock(mutex);
-  changed.wait(lock, [&] { return waiting == 0; });
 }
 
 std::uint32_t Node::wanted_shards() const { return settings_.shards == 0 ? usable_cores() : settings_.shards; }
@@ -132,7 +90,8 @@ Result<void> Node::prepare_directory() {
     return finish_joining(*disk, settings_).and_then([&] { return read_identity(*disk, settings_.data_dir); });
   };
   auto found = read();
-  if (found && !settings_.cluster_join.empty()) found = find_cluster(*disk, *found).and_then(read);
+  if (found && !settings_.cluster_join.empty())
+    found = membership_.find_cluster(*disk, *found, wanted_shards()).and_then(read);
   if (!found) return fail(found.error());
   const bool finished = *found && (*found)->finished;
   new_ = !finished;
@@ -146,7 +105,7 @@ Result<void> Node::prepare_directory() {
   if (!*found) {
     SeededRandom random(os_seed());
     identity_ = new_identity(random, wanted_shards());
-    if (founds_) identity_.add_need(kNeedsCluster);
+    if (membership_.founds()) identity_.add_need(kNeedsCluster);
     if (settings_.auth_new_directory == "guarded") guard(identity_);
     if (auto written = write_unfinished_identity(*disk, settings_.data_dir, identity_); !written) return written;
   } else if (auto same = check_shards(settings_, identity_); !same) {
@@ -214,46 +173,14 @@ Result<void> Node::open_threads(bool new_directory) {
   const std::uint32_t cores = usable_cores();
   EventLoopOptions loop_options;
   loop_options.spin = identity_.shards > cores ? Nanos(0) : Nanos(std::chrono::microseconds(settings_.loop_spin_us));
-  for (std::uint32_t shard = 0; shard < identity_.shards; ++shard)
-    threads_.push_back(std::make_unique<Thread>(ShardId(shard), loop_options));
-  long_requests_ = std::make_unique<Thread>(ShardId(identity_.shards), EventLoopOptions{.spin = Nanos(0)});
-  platform_ = std::make_unique<Thread>(ShardId(identity_.shards + 1), EventLoopOptions{.spin = Nanos(0)});
-  std::vector<Thread*> all;
-  for (auto& thread : threads_) all.push_back(thread.get());
-  all.push_back(long_requests_.get());
-  all.push_back(platform_.get());
-  for (Thread* from : all)
-    for (Thread* to : all) {
-      from->outgoing.push_back(std::make_unique<ThreadMailbox>([&loop = to->loop] { loop.wake(); }));
-      to->incoming.push_back(from->outgoing.back().get());
-    }
-  for (Thread* thread : all) {
-    // Only shards ask for a certificate. At the other threads' ports, a browser would prompt its user.
-    const auto asks = [thread] {
-      return thread->unit && thread->unit->services().access().view().takes_certificates();
-    };
-    if (certificates_->offers_tls())
-      thread->tls =
-          std::make_shared<TlsServer>(thread->loop, certificates_, TlsServerOptions{.asks_for_certificate = asks});
-    auto started = start_thread([thread, behind = thread == long_requests_.get(),
-                                 platform = thread == platform_.get()] {
-      name_this_thread(behind ? "long-requests" : platform ? "platform" : fmt::format("shard-{}", thread->id.value));
-      if (behind) step_behind_others();
-      thread->loop.run();
-    });
-    if (!started) {
-      join_threads();  // no thread may be used unless all of them run
-      return fail(started.error());
-    }
-    thread->thread = std::move(*started);
-  }
+  if (auto started = threads_.start(identity_.shards, loop_options, certificates_); !started) return started;
   // Metrics come first, so that probes are answered while the broker starts, however long that takes.
-  if (auto opened = open_metrics(); !opened) return opened;
+  if (auto opened = listeners_.open_metrics(); !opened) return opened;
 
   auto producers = make_producer_budget(settings_.max_producers);
   auto connections = std::make_shared<ConnectionLimit>(settings_.kafka_max_connections, certificates_);
   auto unspilled = std::make_shared<UnspilledTotal>();
-  auto made = on_every_shard([&](Thread& thread) -> Result<void> {
+  auto made = threads_.on_every_shard([&](NodeThread& thread) -> Result<void> {
     auto disk = open_disk(settings_.io_engine, warmer_);
     if (!disk) return fail(disk.error());
     thread.disk = std::move(*disk);
@@ -263,30 +190,31 @@ Result<void> Node::open_threads(bool new_directory) {
         settings_, identity_, thread.id,
         UnitSeams{*thread.disk, thread.loop, thread.random, producers, [&loop = thread.loop] { loop.wake(); },
                   exit_at_once, give_back_memory, [&loop = thread.loop] { return loop.stats(); }, connections,
-                  unspilled, certificates_, access_, chores_for(thread)});
+                  unspilled, certificates_, access_, membership_.chores_for(thread)});
     if (new_directory) return thread.unit->format();
     return {};
   });
   if (!made) return made;
-  io_engine_ = threads_.front()->disk->name() == "io_uring" ? "uring" : std::string(threads_.front()->disk->name());
+  io_engine_ = threads_.shards.front()->disk->name() == "io_uring" ? "uring"
+                                                                   : std::string(threads_.shards.front()->disk->name());
   std::vector<ShardUnit*> units;
   std::vector<ShardServices*> peers;
-  for (auto& thread : threads_) {
+  for (auto& thread : threads_.shards) {
     units.push_back(thread->unit.get());
     peers.push_back(&thread->unit->services());
   }
-  const auto mailboxes_of = [](Thread& thread) {
+  const auto mailboxes_of = [](NodeThread& thread) {
     std::vector<Mailbox*> mailboxes;
     for (auto& mailbox : thread.outgoing) mailboxes.push_back(mailbox.get());
     return mailboxes;
   };
-  on_thread(*long_requests_, [&](Thread& thread) {
+  on_thread(*threads_.long_requests, [&](NodeThread& thread) {
     thread.long_requests = std::make_unique<LongRequestUnit>(
         service_options(settings_, identity_, certificates_, access_), identity_.shards,
         kafka_settings(settings_, identity_), native_settings(settings_, identity_), thread.loop, thread.random);
     peers.push_back(&thread.long_requests->services());
   });
-  on_thread(*platform_, [&](Thread& thread) {
+  on_thread(*threads_.platform, [&](NodeThread& thread) {
     // HTTP has the descriptors that the other clients leave. Beyond them it shares their limit, and takes at most half.
     HttpSettings http =
         platform_http_settings(std::min(kMostHttpConnections, http_descriptors_ + connections->max() / 2));
@@ -298,29 +226,21 @@ Result<void> Node::open_threads(bool new_directory) {
                                                      host_names(settings_), http, dial_on(thread.loop), probes,
                                                      discovery_options(settings_), make_host_resolver(thread.loop));
     if (settings_.http_console && !settings_.http_listen.empty())
-      thread.platform->add_console(long_requests_->id, host_names(settings_),
+      thread.platform->add_console(threads_.long_requests->id, host_names(settings_),
                                    Pages(settings_.pages, settings_.http_console_dir));
     peers.push_back(&thread.platform->services());
     thread.platform->connect(peers, mailboxes_of(thread));
     thread.loop.set_turn_hook([&thread] { return thread.turn(); });
   });
-  on_thread(*long_requests_, [&](Thread& thread) {
-    thread.long_requests->connect(peers, mailboxes_of(thread), platform_->id);
+  on_thread(*threads_.long_requests, [&](NodeThread& thread) {
+    thread.long_requests->connect(peers, mailboxes_of(thread), threads_.platform->id);
     thread.loop.set_turn_hook([&thread] { return thread.turn(); });
   });
-  return on_every_shard([&](Thread& thread) -> Result<void> {
-    thread.unit->connect(units, mailboxes_of(thread), long_requests_->long_requests.get(), platform_->platform.get());
+  return threads_.on_every_shard([&](NodeThread& thread) -> Result<void> {
+    thread.unit->connect(units, mailboxes_of(thread), threads_.long_requests->long_requests.get(),
+                         threads_.platform->platform.get());
     return {};
   });
-}
-
-void Node::on_thread(Thread& thread, const std::function<void(Thread&)>& step) {
-  std::promise<void> done;
-  thread.loop.post([&] {
-    step(thread);
-    done.set_value();
-  });
-  done.get_future().get();
 }
 
 Result<void> Node::start() {
@@ -331,9 +251,9 @@ Result<void> Node::start() {
   certificates_ = std::make_shared<NodeCertificates>(settings_, usable_memory());
   if (auto read = certificates_->start(); !read) return read;
   if (auto prepared = prepare_directory(); !prepared) return prepared;
-  if (auto opened = open_listeners(); !opened) return opened;
-  if (auto opened = open_platform(); !opened) return opened;
-  auto recovered = on_every_shard([](Thread& thread) -> Result<void> {
+  if (auto opened = listeners_.open_clients(); !opened) return opened;
+  if (auto opened = listeners_.open_platform(); !opened) return opened;
+  auto recovered = threads_.on_every_shard([](NodeThread& thread) -> Result<void> {
     auto result = thread.unit->recover();
     if (!result) return result;
     give_back_memory();  // of the checkpoints that were read
@@ -344,10 +264,10 @@ Result<void> Node::start() {
   // Directories of older versions name no owner. The recovery has just proved that the journals are the right ones.
   if (auto written = write_journal_owner(*storage::make_thread_disk({}), settings_, identity_); !written)
     log_warn("{}; the next start tries again", written.error().message);
-  if (auto announced = identity_.in_cluster() ? await_cluster() : announce(); !announced) return announced;
+  if (auto announced = membership_.enter(); !announced) return announced;
   if (auto served = serve(); !served) return served;
   serving_ = true;
-  on_thread(*long_requests_, [](Thread& thread) {
+  on_thread(*threads_.long_requests, [](NodeThread& thread) {
     if (thread.operators) thread.operators->health().serving();
   });
   std::error_code ignored;
@@ -359,75 +279,82 @@ Result<void> Node::start() {
   return {};
 }
 
+Result<void> Node::serve() {
+  // Clients of every shard must see the node's new address and the
+  // current leaders, so all shards learn them before any shard listens.
+  threads_.wait_for_every_shard(
+      [](NodeThread& thread, std::function<void()> told) { thread.unit->when_all_were_told(std::move(told)); });
+  std::string host;
+  on_thread(*threads_.shards.front(), [&](NodeThread& thread) {
+    host = thread.unit->services().cluster().node_rows().at(identity_.node).kafka_host;
+  });
+  access_->set_token_issuer(token_issuer(settings_, http_address(), host));
+  if (auto settled = settle_posture(); !settled) return settled;
+  // The platform's thread was told, too. Clients would believe a view that is not complete.
+  return listeners_.serve(!identity_.in_cluster());
+}
+
 void Node::check_certificate() { certificates_->check_soon(); }
 
 void Node::stop() {
   end_threads();
   if (certificates_) certificates_->stop();
-  if (const auto admitted = std::exchange(admitted_, std::nullopt))
-    if (auto written = write_joining(settings_.data_dir, *admitted); !written)
-      log_error("this node stays a single one: {}", written.error().message);
+  membership_.store_admission();
   journal_lock_.reset();
   lock_.reset();
 }
 
 void Node::forget_runs() {
-  const Result<void> checkpointed = on_every_shard([](Thread& thread) -> Result<void> {
+  const Result<void> checkpointed = threads_.on_every_shard([](NodeThread& thread) -> Result<void> {
     if (thread.unit->shard().replays_runs()) return fail(Errc::not_ready, "the journal has direct writes");
     return {};
   });
-  if (checkpointed) on_thread(*threads_.front(), [](Thread& thread) { thread.unit->forget_runs(); });
+  if (checkpointed) on_thread(*threads_.shards.front(), [](NodeThread& thread) { thread.unit->forget_runs(); });
 }
 
 void Node::end_threads() {
-  if (threads_.empty()) return;
-  on_thread(*long_requests_, [](Thread& thread) {
+  if (threads_.shards.empty()) return;
+  on_thread(*threads_.long_requests, [](NodeThread& thread) {
     if (thread.operators) thread.operators->health().ending();
   });
-  const bool is_member = serving_ && !key_.key.empty();
+  const bool is_member = serving_ && membership_.has_peer_port();
   if (is_member)
-    wait_for_every_shard([](Thread& thread, std::function<void()> done) {
+    threads_.wait_for_every_shard([](NodeThread& thread, std::function<void()> done) {
       thread.unit->services().members().hand_over(std::move(done));
     });
-  const Result<void> served = on_every_shard([is_member](Thread& thread) -> Result<void> {
+  const Result<void> served = threads_.on_every_shard([is_member](NodeThread& thread) -> Result<void> {
     if (!is_member && (!thread.unit || !thread.unit->ready()))
       return fail(Errc::not_ready, "not all of the shard's groups lead");
     return {};
   });
   if (served) {
     std::promise<void> answered;
-    on_thread(*platform_, [&answered](Thread& thread) {
+    on_thread(*threads_.platform, [&answered](NodeThread& thread) {
       thread.platform->services().registry().stop();
       thread.platform->services().locks().timers().set_reachable(false);
       thread.platform->http().server().drain(kHttpDrainLimit, [&answered] { answered.set_value(); });
     });
     answered.get_future().get();
-    on_thread(*long_requests_, [](Thread& thread) { thread.long_requests->services().drain(); });
-    wait_for_every_shard(
-        [](Thread& thread, std::function<void()> done) { thread.unit->drain_requests(std::move(done)); });
-    wait_for_every_shard(
-        [](Thread& thread, std::function<void()> done) { thread.unit->drain_storage(std::move(done)); });
+    on_thread(*threads_.long_requests, [](NodeThread& thread) { thread.long_requests->services().drain(); });
+    threads_.wait_for_every_shard(
+        [](NodeThread& thread, std::function<void()> done) { thread.unit->drain_requests(std::move(done)); });
+    threads_.wait_for_every_shard(
+        [](NodeThread& thread, std::function<void()> done) { thread.unit->drain_storage(std::move(done)); });
     forget_runs();
   }
-  if (admitted_ && has_topics()) {
-    log_error(
-        "a client has created a topic meanwhile, so this node stays a single one. `sluice node remove {}` makes the "
-        "cluster forget it",
-        admitted_->node());
-    admitted_.reset();
-  }
+  membership_.review_admission();
   // Units send each other messages until all of them are idle. Then each unit is destroyed on its own thread.
-  on_thread(*long_requests_, [](Thread& thread) {
+  on_thread(*threads_.long_requests, [](NodeThread& thread) {
     thread.operators.reset();  // before the shards' metrics, which it uses
     thread.loop.set_turn_hook({});
   });
-  on_thread(*platform_, [](Thread& thread) {
+  on_thread(*threads_.platform, [](NodeThread& thread) {
     thread.loop.set_turn_hook({});
     thread.listener.reset();
     thread.dns_listener.reset();
     thread.dns_sockets.clear();
   });
-  (void)on_every_shard([](Thread& thread) -> Result<void> {
+  (void)threads_.on_every_shard([](NodeThread& thread) -> Result<void> {
     thread.loop.set_turn_hook({});
     thread.metrics.reset();
     thread.listener.reset();
@@ -436,7 +363,7 @@ void Node::end_threads() {
     thread.shared_ca.reset();
     return {};
   });
-  (void)on_every_shard([](Thread& thread) -> Result<void> {
+  (void)threads_.on_every_shard([](NodeThread& thread) -> Result<void> {
     // If the start failed on another shard, this shard may still be writing.
     while (thread.disk && thread.disk->in_flight() > 0) thread.disk->wait();
     thread.unit.reset();
@@ -444,19 +371,9 @@ void Node::end_threads() {
     thread.disk.reset();
     return {};
   });
-  on_thread(*long_requests_, [](Thread& thread) { thread.long_requests.reset(); });
-  on_thread(*platform_, [](Thread& thread) { thread.platform.reset(); });
-  join_threads();
-}
-
-void Node::join_threads() {
-  threads_.push_back(std::move(long_requests_));
-  threads_.push_back(std::move(platform_));
-  for (auto& thread : threads_) {
-    thread->loop.stop();
-    if (thread->thread.joinable()) thread->thread.join();
-  }
-  threads_.clear();
+  on_thread(*threads_.long_requests, [](NodeThread& thread) { thread.long_requests.reset(); });
+  on_thread(*threads_.platform, [](NodeThread& thread) { thread.platform.reset(); });
+  threads_.join();
 }
 
 }  // namespace sluice::broker

@@ -1,4 +1,5 @@
-// Node, its addresses: it opens its listeners, tells the cluster where it is, and begins to serve.
+#include "broker/app/node_listeners.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -7,6 +8,7 @@
 
 #include "broker/app/issuer_documents.h"
 #include "broker/app/node_thread.h"
+#include "broker/app/refusing_listener.h"
 #include "protocol/base/log.h"
 #include "protocol/transport/net/address.h"
 #include "protocol/transport/net/resolve.h"
@@ -26,8 +28,9 @@ tl::unexpected<Error> cannot_listen(std::string_view setting, std::string_view f
 
 }  // namespace
 
-Result<Node::Endpoint> Node::open_endpoint(std::string_view setting, std::string_view flag, const std::string& listen,
-                                           std::unique_ptr<Listener> Thread::* at) {
+Result<NodeListeners::Endpoint> NodeListeners::open_endpoint(std::string_view setting, std::string_view flag,
+                                                             const std::string& listen,
+                                                             std::unique_ptr<Listener> NodeThread::* at) {
   auto address = parse_host_port(setting, listen);
   if (!address) return fail(address.error());
   auto addresses = await_addresses(setting, address->first, resolve_to_listen, pause_);
@@ -35,14 +38,14 @@ Result<Node::Endpoint> Node::open_endpoint(std::string_view setting, std::string
   TcpListenOptions options{.host = address->first,
                            .port = address->second,
                            .addresses = std::move(*addresses),
-                           .reuse_port = threads_.size() > 1};
+                           .reuse_port = threads_.shards.size() > 1};
   // After a restart all clients come at once, and wait here for their turn to log in.
   options.backlog = std::max(options.backlog, static_cast<int>(settings_.kafka_max_connections));
   // The first listener picks the port, and the others share it.
-  for (auto& thread : threads_) {
+  for (auto& thread : threads_.shards) {
     std::promise<Result<void>> done;
     thread->loop.post([&] {
-      if (options.reuse_port && thread == threads_.front() && options.port != 0) {
+      if (options.reuse_port && thread == threads_.shards.front() && options.port != 0) {
         // Another sluiced could share a shared port, too. Clients would then reach one broker or the other at random.
         TcpListenOptions alone = options;
         alone.reuse_port = false;
@@ -62,26 +65,26 @@ Result<Node::Endpoint> Node::open_endpoint(std::string_view setting, std::string
   return endpoint;
 }
 
-Result<void> Node::open_listeners() {
-  auto kafka = open_endpoint("kafka.listen", "--kafka-listen", settings_.kafka_listen, &Thread::listener);
+Result<void> NodeListeners::open_clients() {
+  auto kafka = open_endpoint("kafka.listen", "--kafka-listen", settings_.kafka_listen, &NodeThread::listener);
   if (!kafka) return fail(kafka.error());
   kafka_ = std::move(*kafka);
   const std::string address = native_listen_address(settings_);
   if (address.empty()) return {};
-  auto native = open_endpoint("native.listen", "--native-listen", address, &Thread::native_listener);
+  auto native = open_endpoint("native.listen", "--native-listen", address, &NodeThread::native_listener);
   if (!native && native.error().code == Errc::in_use && address != settings_.native_listen) {
     // Nobody asked for this port, so the broker serves even if another program has it.
     log_warn("{}: a free port is taken instead", native.error().message);
     native =
-        open_endpoint("native.listen", "--native-listen", host_port_text(kafka_.host, 0), &Thread::native_listener);
+        open_endpoint("native.listen", "--native-listen", host_port_text(kafka_.host, 0), &NodeThread::native_listener);
   }
   if (!native) return fail(native.error());
   native_ = std::move(*native);
   return {};
 }
 
-Result<std::string> Node::open_single(Thread& thread, std::string_view setting, std::string_view flag,
-                                      const std::string& listen, int backlog) {
+Result<std::string> NodeListeners::open_single(NodeThread& thread, std::string_view setting, std::string_view flag,
+                                               const std::string& listen, int backlog) {
   auto address = parse_host_port(setting, listen);
   if (!address) return fail(address.error());
   auto addresses = await_addresses(setting, address->first, resolve_to_listen, pause_);
@@ -92,7 +95,7 @@ Result<std::string> Node::open_single(Thread& thread, std::string_view setting, 
                                  .reuse_port = false,
                                  .backlog = backlog};
   Result<std::string> opened;
-  on_thread(thread, [&](Thread&) {
+  on_thread(thread, [&](NodeThread&) {
     auto listener = listen_tcp(thread.loop, options);
     if (!listener) {
       opened = cannot_listen(setting, flag, std::move(listener.error()));
@@ -104,13 +107,13 @@ Result<std::string> Node::open_single(Thread& thread, std::string_view setting, 
   return opened;
 }
 
-Result<std::string> Node::open_dns(const std::string& listen) {
+Result<std::string> NodeListeners::open_dns(const std::string& listen) {
   constexpr int kMostTries = 20;
   auto address = parse_host_port("dns.listen", listen);
   if (!address) return fail(address.error());
   auto addresses = await_addresses("dns.listen", address->first, resolve_to_listen, pause_);
   if (!addresses) return fail(addresses.error());
-  const auto open = [&](Thread& thread) -> Result<std::string> {
+  const auto open = [&](NodeThread& thread) -> Result<std::string> {
     auto listener = listen_tcp(
         thread.loop, {.host = address->first, .port = address->second, .addresses = *addresses, .reuse_port = false});
     if (!listener) return fail(listener.error());
@@ -125,7 +128,7 @@ Result<std::string> Node::open_dns(const std::string& listen) {
     return host_port_text(thread.dns_listener->host(), thread.dns_listener->port());
   };
   Result<std::string> opened;
-  on_thread(*platform_, [&](Thread& thread) {
+  on_thread(*threads_.platform, [&](NodeThread& thread) {
     opened = open(thread);
     // A port that is free for TCP may be in use for UDP.
     for (int nth = 1; !opened && address->second == 0 && nth < kMostTries; ++nth) opened = open(thread);
@@ -134,8 +137,8 @@ Result<std::string> Node::open_dns(const std::string& listen) {
   return opened;
 }
 
-Result<std::string> Node::open_usual(const std::string& setting, const std::string& address,
-                                     const std::function<Result<std::string>(const std::string&)>& open) {
+Result<std::string> NodeListeners::open_usual(const std::string& setting, const std::string& address,
+                                              const std::function<Result<std::string>(const std::string&)>& open) {
   if (address.empty()) return {};
   auto opened = open(address);
   if (opened || address == setting) return opened;
@@ -145,9 +148,9 @@ Result<std::string> Node::open_usual(const std::string& setting, const std::stri
   return other.value_or("");
 }
 
-Result<void> Node::open_platform() {
+Result<void> NodeListeners::open_platform() {
   auto http = open_usual(settings_.http_listen, http_listen_address(settings_), [this](const std::string& address) {
-    return open_single(*platform_, "http.listen", "--http-listen", address, kHttpBacklog);
+    return open_single(*threads_.platform, "http.listen", "--http-listen", address, kHttpBacklog);
   });
   if (!http) return fail(http.error());
   http_address_ = std::move(*http);
@@ -158,15 +161,15 @@ Result<void> Node::open_platform() {
   return {};
 }
 
-Result<void> Node::open_metrics() {
+Result<void> NodeListeners::open_metrics() {
   if (settings_.metrics_listen.empty()) return {};
-  auto opened =
-      open_single(*long_requests_, "metrics.listen", "--metrics-listen", settings_.metrics_listen, kMetricsBacklog);
+  auto opened = open_single(*threads_.long_requests, "metrics.listen", "--metrics-listen", settings_.metrics_listen,
+                            kMetricsBacklog);
   if (!opened) return fail(opened.error());
-  on_thread(*long_requests_, [&](Thread& thread) {
+  on_thread(*threads_.long_requests, [&](NodeThread& thread) {
     thread.operators = make_operator_server(thread);
     thread.operators->health().watch_platform(
-        [&here = thread.loop, &there = platform_->loop](UniqueFunction<void(bool)> answer) {
+        [&here = thread.loop, &there = threads_.platform->loop](UniqueFunction<void(bool)> answer) {
           there.post([&here, answer = std::move(answer)]() mutable {
             here.post([answer = std::move(answer)]() mutable { answer(true); });
           });
@@ -178,16 +181,16 @@ Result<void> Node::open_metrics() {
   return {};
 }
 
-std::unique_ptr<OperatorServer> Node::make_operator_server(Thread& here) {
+std::unique_ptr<OperatorServer> NodeListeners::make_operator_server(NodeThread& here) {
   std::vector<Health::AskShard> shards;
-  shards.reserve(threads_.size());
-  for (auto& thread : threads_)
+  shards.reserve(threads_.shards.size());
+  for (auto& thread : threads_.shards)
     shards.emplace_back([&here = here.loop, &shard = *thread](UniqueFunction<void(bool)> answer) {
       shard.loop.post([&here, &shard, answer = std::move(answer)]() mutable {
         here.post([answer = std::move(answer), led = shard.unit && shard.unit->ready()]() mutable { answer(led); });
       });
     });
-  Thread& first = *threads_.front();
+  NodeThread& first = *threads_.shards.front();
   return std::make_unique<OperatorServer>(here.loop, std::move(shards), first.loop,
                                           [&first](const HttpRequest& request, UniqueFunction<void(HttpReply)> done) {
                                             if (!first.metrics) return done(http_error(503, "the broker ends"));
@@ -195,8 +198,8 @@ std::unique_ptr<OperatorServer> Node::make_operator_server(Thread& here) {
                                           });
 }
 
-Result<std::pair<std::string, int>> Node::advertised(std::string_view setting, const std::string& advertise,
-                                                     const Endpoint& endpoint) {
+Result<std::pair<std::string, int>> NodeListeners::advertised(std::string_view setting, const std::string& advertise,
+                                                              const Endpoint& endpoint) {
   if (!advertise.empty()) {
     const bool with_port = advertise.find(':') != std::string::npos;
     return parse_host_port(setting, with_port ? advertise : fmt::format("{}:{}", advertise, endpoint.port));
@@ -210,16 +213,13 @@ Result<std::pair<std::string, int>> Node::advertised(std::string_view setting, c
   return std::pair(std::string("localhost"), endpoint.port);
 }
 
-void Node::open_admin_socket(Thread& thread) {
+void NodeListeners::open_admin_socket(NodeThread& thread) {
   auto listener = listen_unix(thread.loop, settings_.data_dir, "admin.sock");
   if (listener) return thread.unit->native().listen_for_owner(std::move(*listener));
   log_warn("{}; the node serves without its admin socket", listener.error().message);
 }
 
-Result<NodeInfo> Node::describe_self() const {
-  NodeInfo self;
-  self.id = identity_.node;
-  self.name = settings_.node_name;
+Result<void> NodeListeners::describe(NodeInfo& self) const {
   auto kafka = advertised("kafka.advertise", settings_.kafka_advertise, kafka_);
   if (!kafka) return fail(kafka.error());
   std::tie(self.kafka_host, self.kafka_port) = *kafka;
@@ -231,50 +231,66 @@ Result<NodeInfo> Node::describe_self() const {
     if (!native) return fail(native.error());
     std::tie(self.native_host, self.native_port) = *native;
   }
-  if (key_.key.empty()) return self;
-  return describe_peer(self).map([&] { return self; });
+  return {};
 }
 
-Result<void> Node::announce() {
-  if (!serving_)
-    wait_for_every_shard([](Thread& thread, std::function<void()> done) { thread.when_ready = std::move(done); });
-  const auto self = describe_self();
-  if (!self) return fail(self.error());
-  std::promise<Result<void>> done;
-  Thread& controller = *threads_[0];  // group 0 is pinned to shard 0
-  controller.loop.post(
-      [&] { controller.unit->announce_node(*self, [&](Result<void> result) { done.set_value(std::move(result)); }); });
-  return done.get_future().get();
-}
-
-Result<void> Node::serve() {
-  // Clients of every shard must see the node's new address and the
-  // current leaders, so all shards learn them before any shard listens.
-  wait_for_every_shard(
-      [](Thread& thread, std::function<void()> told) { thread.unit->when_all_were_told(std::move(told)); });
-  std::string host;
-  on_thread(*threads_.front(), [&](Thread& thread) {
-    host = thread.unit->services().cluster().node_rows().at(identity_.node).kafka_host;
-  });
-  access_->set_token_issuer(token_issuer(settings_, http_address_, host));
-  if (auto settled = settle_posture(); !settled) return settled;
-  // The platform's thread was told, too. Clients would believe a view that is not complete.
-  on_thread(*platform_, [](Thread& thread) {
+Result<void> NodeListeners::serve(bool with_admin_socket) {
+  on_thread(*threads_.platform, [](NodeThread& thread) {
     if (thread.listener) thread.platform->http().server().listen(std::move(thread.listener), thread.tls);
     if (thread.dns_listener) thread.platform->dns().listen(std::move(thread.dns_listener));
     for (auto& socket : std::exchange(thread.dns_sockets, {})) thread.platform->dns().listen(std::move(socket));
     thread.platform->services().access().key_fetcher().begin(fetch_documents_on(thread.loop));
     thread.platform->begin();
   });
-  return on_every_shard([&](Thread& thread) -> Result<void> {
+  return threads_.on_every_shard([&](NodeThread& thread) -> Result<void> {
     thread.unit->set_platform_addresses(http_address_, dns_address_);
     thread.unit->kafka().listen(std::move(thread.listener), thread.tls);
     if (thread.native_listener) thread.unit->native().listen(std::move(thread.native_listener), thread.tls);
-    if (&thread == threads_.front().get() && !identity_.in_cluster()) open_admin_socket(thread);
-    if (&thread == threads_.front().get() && !metrics_address_.empty() && !thread.metrics)
+    if (&thread == threads_.shards.front().get() && with_admin_socket) open_admin_socket(thread);
+    if (&thread == threads_.shards.front().get() && !metrics_address_.empty() && !thread.metrics)
       thread.metrics = std::make_unique<MetricsPage>(*thread.unit, thread.loop);
     return {};
   });
+}
+
+void NodeListeners::refuse_clients() {
+  const auto refuse = [](NodeThread& thread) {
+    for (auto* const listener : {&thread.listener, &thread.native_listener, &thread.dns_listener})
+      if (*listener) *listener = std::make_unique<RefusingListener>(std::move(*listener));
+  };
+  for (const auto& thread : threads_.shards) on_thread(*thread, refuse);
+  on_thread(*threads_.platform, refuse);
+}
+
+Result<void> NodeListeners::check_reachable() const {
+  const auto host = advertised("kafka.advertise", settings_.kafka_advertise, kafka_);
+  if (!host) return fail(host.error());
+  const bool by_default = settings_.kafka_advertise.empty() && (host->first == "127.0.0.1" || host->first == "::1");
+  if (!resolve_to_connect(host->first))
+    return fail(
+        Errc::invalid_argument,
+        fmt::format("this node is advertised as {}, and that name does not resolve. Correct kafka.advertise, or "
+                    "add the name to /etc/hosts",
+                    host->first));
+  if (host->first != "localhost" && !by_default) return {};
+  return fail(Errc::invalid_argument,
+              fmt::format("this node is advertised as {}, so other machines can't reach it. Set kafka.listen to "
+                          "0.0.0.0:9092 and kafka.advertise to this machine's name, and restart it. If all nodes run "
+                          "on this machine, set only kafka.advertise to 127.0.0.1",
+                          host->first));
+}
+
+Settings NodeListeners::next_settings() const {
+  Settings next = settings_;
+  const auto keep_port = [](std::string& setting, const std::string& address) {
+    if (setting.ends_with(":0") || (setting == "auto" && !address.empty())) setting = address;
+  };
+  keep_port(next.kafka_listen, kafka_.address);
+  keep_port(next.native_listen, native_.address);
+  keep_port(next.metrics_listen, metrics_address_);
+  keep_port(next.http_listen, http_address_);
+  keep_port(next.dns_listen, dns_address_);
+  return next;
 }
 
 }  // namespace sluice::broker

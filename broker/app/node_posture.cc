@@ -5,6 +5,7 @@
 #include <future>
 
 #include "broker/app/directory/auth_files.h"
+#include "broker/app/node.h"
 #include "broker/app/node_certificates.h"
 #include "broker/app/node_thread.h"
 #include "protocol/base/log.h"
@@ -31,7 +32,7 @@ Result<void> Node::open_access() {
 Result<void> Node::settle_posture() {
   Policy policy;
   bool has_policy = false, has_users = false;
-  on_thread(*platform_, [&](Thread& thread) {
+  on_thread(*threads_.platform, [&](NodeThread& thread) {
     ShardServices& services = thread.platform->services();
     policy = services.access().view().policy();
     has_users = !services.access().view().users().empty();
@@ -50,7 +51,7 @@ Result<void> Node::settle_posture() {
         {std::string(auth_key::kPolicy), encode_row(Policy{.login = true, .tls = certificates_->offers_tls()})});
   if (!request.rows.empty()) {
     std::promise<Result<std::uint64_t>> written;
-    on_thread(*platform_, [&](Thread& thread) {
+    on_thread(*threads_.platform, [&](NodeThread& thread) {
       thread.platform->services().rows().write_rows(
           std::make_shared<const Caller>(Caller{.login = {.kind = Login::Kind::owner}}), std::move(request),
           [&written](Result<std::uint64_t> revision) { written.set_value(std::move(revision)); });
@@ -70,8 +71,8 @@ Result<void> Node::settle_posture() {
       directory == "/var/lib/sluice" ? "sudo sluice auth" : fmt::format("sluice --broker {} auth", directory);
   if (policy.login && !has_users)
     log_info("every client must log in, and there is no user yet: `{} user add NAME --admin` creates one", auth);
-  if (!policy.login &&
-      (is_beyond_loopback(kafka_.address) || is_beyond_loopback(native_.address) || is_beyond_loopback(http_address_)))
+  if (!policy.login && (is_beyond_loopback(kafka_address()) || is_beyond_loopback(native_address()) ||
+                        is_beyond_loopback(http_address())))
     log_warn(
         "this node is open: everybody who reaches it may read, write and delete everything. `{} require login` guards "
         "it",

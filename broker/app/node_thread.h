@@ -7,7 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "broker/app/node.h"
 #include "broker/app/shard_unit.h"
 #include "broker/app/shared_ca.h"
 #include "broker/app/thread_turn.h"
@@ -20,8 +19,8 @@
 
 namespace sluice::broker {
 
-struct Node::Thread {
-  explicit Thread(ShardId shard_id, EventLoopOptions options) : id(shard_id), loop(options), spin(options.spin) {}
+struct NodeThread {
+  explicit NodeThread(ShardId shard_id, EventLoopOptions options) : id(shard_id), loop(options), spin(options.spin) {}
 
   ShardId id;
   EventLoop loop;

@@ -1,5 +1,5 @@
 // A listener that closes each new connection until a server starts it. Clients of a member that waits for its cluster then
-// try another node at once, and the member keeps its port. Owner: Node. Thread safety: the listener's thread.
+// try another node at once, and the member keeps its port. Owner: NodeThread. Thread safety: the listener's thread.
 #pragma once
 
 #include <memory>

@@ -1,4 +1,5 @@
-// Node, as a member of a cluster: its peer port, its start, and the blocking work of `invite` and `join`.
+#include "broker/app/membership.h"
+
 #include <fmt/format.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
@@ -11,7 +12,6 @@
 #include "broker/app/directory/journal_directory.h"
 #include "broker/app/node_certificates.h"
 #include "broker/app/node_thread.h"
-#include "broker/app/refusing_listener.h"
 #include "broker/core/cluster/node_changes.h"
 #include "broker/core/topics/telemetry_share.h"
 #include "broker/peer/newcomer.h"
@@ -71,7 +71,7 @@ std::unique_ptr<OperatorServer> answer_probes(EventLoop& loop, const std::string
 
 // ---- The peer port ----
 
-Result<std::unique_ptr<Listener>> Node::listen_for_peers(EventLoop& loop) {
+Result<std::unique_ptr<Listener>> Membership::listen_for_peers(EventLoop& loop) {
   const auto self = std::ranges::find(identity_.peers, identity_.node, &PeerAddress::id);
   const int last_port = peer_port_ != 0 || self == identity_.peers.end() ? peer_port_ : self->port;
   const auto address = parse_host_port("peer.listen", peer_listen_address(settings_, last_port));
@@ -83,7 +83,7 @@ Result<std::unique_ptr<Listener>> Node::listen_for_peers(EventLoop& loop) {
   return listener;
 }
 
-Result<void> Node::describe_peer(NodeInfo& self) const {
+Result<void> Membership::describe_peer(NodeInfo& self) const {
   const auto listen = parse_host_port("peer.listen", peer_listen_address(settings_, 0));
   if (!listen) return fail(listen.error());
   std::string advertise = settings_.peer_advertise;
@@ -92,9 +92,10 @@ Result<void> Node::describe_peer(NodeInfo& self) const {
       settings_.peer_listen != "auto" && !listen->first.empty() && listen->first != "0.0.0.0" && listen->first != "::";
   if (advertise.empty() && !is_named && !settings_.kafka_advertise.empty())
     advertise = host_port_text(
-        advertised("kafka.advertise", settings_.kafka_advertise, {.host = {}, .port = 1, .address = {}})->first,
+        NodeListeners::advertised("kafka.advertise", settings_.kafka_advertise, {.host = {}, .port = 1, .address = {}})
+            ->first,
         peer_port_);
-  const auto peer = advertised("peer.advertise", advertise, {listen->first, peer_port_, {}});
+  const auto peer = NodeListeners::advertised("peer.advertise", advertise, {listen->first, peer_port_, {}});
   if (!peer) return fail(peer.error());
   std::tie(self.peer_host, self.peer_port) = *peer;
   self.shards = identity_.shards;
@@ -108,7 +109,7 @@ Result<void> Node::describe_peer(NodeInfo& self) const {
   return {};
 }
 
-Result<void> Node::open_peers() {
+Result<void> Membership::open_peers() {
   auto stored = read_cluster_key(settings_.data_dir);
   if (!stored) return fail(stored.error());
   if (!settings_.cluster_key_file.empty() && key_of_setting(settings_).value_or("") != stored->key)
@@ -122,10 +123,10 @@ Result<void> Node::open_peers() {
   if (!auth_key) return fail(auth_key.error());
 
   Result<std::unique_ptr<Listener>> listener;
-  on_thread(*threads_.front(), [&](Thread& thread) { listener = listen_for_peers(thread.loop); });
+  on_thread(*threads_.shards.front(), [&](NodeThread& thread) { listener = listen_for_peers(thread.loop); });
   if (!listener) return fail(listener.error());
   key_ = std::move(*stored);
-  on_thread(*long_requests_, [](Thread& thread) {
+  on_thread(*threads_.long_requests, [](NodeThread& thread) {
     if (thread.operators) thread.operators->health().is_member();
   });
   const std::uint64_t life = os_seed();
@@ -134,9 +135,9 @@ Result<void> Node::open_peers() {
     const HeldCa own = certificates->own_ca();
     return own.text.empty() ? unused : own.text;
   };
-  std::vector<Thread*> shards;
-  for (const auto& thread : threads_) shards.push_back(thread.get());
-  return on_every_shard([&](Thread& thread) -> Result<void> {
+  std::vector<NodeThread*> shards;
+  for (const auto& thread : threads_.shards) shards.push_back(thread.get());
+  return threads_.on_every_shard([&](NodeThread& thread) -> Result<void> {
     thread.unit->connect_peers({dial_peers(thread.loop, *key), life, *auth_key, authority, exit_dismissed});
     if (&thread != shards.front()) return {};
     thread.shared_ca = std::make_unique<SharedCa>(thread.unit->services().context(), certificates_);
@@ -153,8 +154,8 @@ Result<void> Node::open_peers() {
 
 // ---- The start ----
 
-Result<std::optional<pb::Joined>> Node::ask_to_join(const ClusterKey& key, NewcomerOptions options,
-                                                    std::optional<Nanos> patience) {
+Result<std::optional<pb::Joined>> Membership::ask_to_join(const ClusterKey& key, NewcomerOptions options,
+                                                          std::optional<Nanos> patience) {
   const auto tls = TlsKey::make(key.key);
   if (!tls) return fail(tls.error());
   EventLoop loop({.spin = Nanos(0)});
@@ -194,14 +195,15 @@ Result<std::optional<pb::Joined>> Node::ask_to_join(const ClusterKey& key, Newco
   return std::move(*outcome);
 }
 
-Result<void> Node::find_cluster(storage::Disk& disk, const std::optional<FoundIdentity>& found) {
+Result<void> Membership::find_cluster(storage::Disk& disk, const std::optional<FoundIdentity>& found,
+                                      std::uint32_t new_shards) {
   if (found && found->identity.in_cluster()) return {};
   const auto key = key_of_setting(settings_).and_then(
       [&](std::string secret) { return store_cluster_key(settings_.data_dir, std::move(secret)); });
   if (!key) return fail(key.error());
   NewcomerOptions options{
       {}, parse_peer_list("cluster.join", settings_.cluster_join).value(), {}, found && found->finished};
-  options.self.shards = found ? found->identity.shards : wanted_shards();
+  options.self.shards = found ? found->identity.shards : new_shards;
   // A journal without its data directory has acknowledged records, and joining would remove it.
   if (!options.has_data)
     if (auto none = check_no_journals(disk, settings_); !none) return none;
@@ -216,25 +218,42 @@ Result<void> Node::find_cluster(storage::Disk& disk, const std::optional<FoundId
   return (found->finished ? write_identity : write_unfinished_identity)(disk, settings_.data_dir, identity);
 }
 
-void Node::refuse_clients() {
-  const auto refuse = [](Thread& thread) {
-    for (auto* const listener : {&thread.listener, &thread.native_listener, &thread.dns_listener})
-      if (*listener) *listener = std::make_unique<RefusingListener>(std::move(*listener));
-  };
-  for (const auto& thread : threads_) on_thread(*thread, refuse);
-  on_thread(*platform_, refuse);
+Result<NodeInfo> Membership::describe_self() const {
+  NodeInfo self;
+  self.id = identity_.node;
+  self.name = settings_.node_name;
+  if (auto described = listeners_.describe(self); !described) return fail(described.error());
+  if (!has_peer_port()) return self;
+  return describe_peer(self).map([&] { return self; });
 }
 
-Result<void> Node::await_cluster() {
+Result<void> Membership::enter() {
+  if (identity_.in_cluster()) return await_cluster();
+  threads_.wait_for_every_shard(
+      [](NodeThread& thread, std::function<void()> done) { thread.when_ready = std::move(done); });
+  return announce();
+}
+
+Result<void> Membership::announce() {
+  const auto self = describe_self();
+  if (!self) return fail(self.error());
+  std::promise<Result<void>> done;
+  NodeThread& controller = *threads_.shards[0];  // group 0 is pinned to shard 0
+  controller.loop.post(
+      [&] { controller.unit->announce_node(*self, [&](Result<void> result) { done.set_value(std::move(result)); }); });
+  return done.get_future().get();
+}
+
+Result<void> Membership::await_cluster() {
   if (auto opened = open_peers(); !opened) return opened;
   const auto self = describe_self();
   if (!self) return fail(self.error());
-  on_thread(*threads_.front(), [&](Thread& thread) {
-    open_admin_socket(thread);
+  on_thread(*threads_.shards.front(), [&](NodeThread& thread) {
+    listeners_.open_admin_socket(thread);
     thread.unit->announce_node(*self, [](const Result<void>&) {});
     thread.metrics = std::make_unique<MetricsPage>(*thread.unit, thread.loop);
   });
-  on_thread(*long_requests_, [](Thread& thread) {
+  on_thread(*threads_.long_requests, [](NodeThread& thread) {
     if (thread.operators) thread.operators->health().waits_for_cluster(true);
   });
   WaitForNodes wait("a majority of its cluster");
@@ -244,7 +263,7 @@ Result<void> Node::await_cluster() {
   for (Nanos waited = kLookEvery, shared_for{0};; waited += kLookEvery) {
     bool may_serve = false, is_led = false;
     Result<void> has_own_addresses;
-    on_thread(*threads_.front(), [&](Thread& thread) {
+    on_thread(*threads_.shards.front(), [&](NodeThread& thread) {
       may_serve = thread.unit->services().members().may_serve();
       if (may_serve) thread.shared_ca->begin();
       may_serve = may_serve && !thread.shared_ca->holds_up_clients();
@@ -257,7 +276,7 @@ Result<void> Node::await_cluster() {
     }
     wait.has_lasted(waited);
     if (may_serve) shared_for += kLookEvery;
-    if (!is_led && waited >= kClientsWaitFor && !std::exchange(refuses, true)) refuse_clients();
+    if (!is_led && waited >= kClientsWaitFor && !std::exchange(refuses, true)) listeners_.refuse_clients();
     if (pause_(kLookEvery)) return fail(Errc::shutting_down, "a signal has ended the wait for the cluster");
     if (waited % kSayWhyEvery == Nanos(0))
       log_warn(
@@ -269,18 +288,18 @@ Result<void> Node::await_cluster() {
 
 // ---- Invite and join ----
 
-decltype(UnitSeams::change_process) Node::chores_for(Thread& thread) {
+decltype(UnitSeams::change_process) Membership::chores_for(NodeThread& thread) {
   return [this, &thread](ClusterChange change, UniqueFunction<void(Result<ClusterChanged>)> done) {
     const std::lock_guard lock(chores_mutex_);
     chores_.emplace_back([this, &thread, change = std::move(change), done = std::move(done)]() mutable {
       auto outcome = change.what == ClusterChange::What::invite ? invite() : join(change.invitation);
-      on_thread(thread, [&](Thread&) { done(std::move(outcome)); });
+      on_thread(thread, [&](NodeThread&) { done(std::move(outcome)); });
     });
     wake_();
   };
 }
 
-bool Node::do_chores() {
+bool Membership::do_chores() {
   std::vector<UniqueFunction<void()>> chores;
   {
     const std::lock_guard lock(chores_mutex_);
@@ -291,61 +310,30 @@ bool Node::do_chores() {
   return admitted_.has_value();
 }
 
-Settings Node::next_settings() const {
-  Settings next = settings_;
-  const auto keep_port = [](std::string& setting, const std::string& address) {
-    if (setting.ends_with(":0") || (setting == "auto" && !address.empty())) setting = address;
-  };
-  keep_port(next.kafka_listen, kafka_.address);
-  keep_port(next.native_listen, native_.address);
-  keep_port(next.metrics_listen, metrics_address_);
-  keep_port(next.http_listen, http_address_);
-  keep_port(next.dns_listen, dns_address_);
-  return next;
-}
-
-Result<void> Node::check_reachable() const {
-  const auto host = advertised("kafka.advertise", settings_.kafka_advertise, kafka_);
-  if (!host) return fail(host.error());
-  const bool by_default = settings_.kafka_advertise.empty() && (host->first == "127.0.0.1" || host->first == "::1");
-  if (!resolve_to_connect(host->first))
-    return fail(
-        Errc::invalid_argument,
-        fmt::format("this node is advertised as {}, and that name does not resolve. Correct kafka.advertise, or "
-                    "add the name to /etc/hosts",
-                    host->first));
-  if (host->first != "localhost" && !by_default) return {};
-  return fail(Errc::invalid_argument,
-              fmt::format("this node is advertised as {}, so other machines can't reach it. Set kafka.listen to "
-                          "0.0.0.0:9092 and kafka.advertise to this machine's name, and restart it. If all nodes run "
-                          "on this machine, set only kafka.advertise to 127.0.0.1",
-                          host->first));
-}
-
-Result<ClusterChanged> Node::invite() {
+Result<ClusterChanged> Membership::invite() {
   if (key_.key.empty()) {
-    if (auto reachable = check_reachable(); !reachable) return fail(reachable.error());
+    if (auto reachable = listeners_.check_reachable(); !reachable) return fail(reachable.error());
     sasl::SecureRandom random;
     if (auto stored = store_cluster_key(settings_.data_dir, sasl::random_bytes(random, TlsKey::kBytes)); !stored)
       return fail(stored.error());
     // A directory that is marked needs its port at every start, so the port is tried first.
     Result<void> marked;
-    on_thread(*threads_.front(),
-              [&](Thread& thread) { marked = listen_for_peers(thread.loop).map([](const auto&) {}); });
+    on_thread(*threads_.shards.front(),
+              [&](NodeThread& thread) { marked = listen_for_peers(thread.loop).map([](const auto&) {}); });
     std::promise<Result<void>> written;
     if (marked) {
-      on_thread(*threads_.front(), [&](Thread& thread) {
+      on_thread(*threads_.shards.front(), [&](NodeThread& thread) {
         thread.unit->found_cluster([&](Result<void> outcome) { written.set_value(std::move(outcome)); });
       });
       marked = written.get_future().get();
     }
     if (auto opened = marked.and_then([this] { return open_peers(); }).and_then([this] { return announce(); }); !opened)
       return fail(opened.error());
-    on_thread(*threads_.front(), [](Thread& thread) { thread.shared_ca->begin(); });
+    on_thread(*threads_.shards.front(), [](NodeThread& thread) { thread.shared_ca->begin(); });
   }
   constexpr std::size_t kMostInviters = 12;  // a terminal takes lines of 4 KiB
   Invitation invitation{identity_.cluster_id, key_.key, {}};
-  on_thread(*threads_.front(), [&](Thread& thread) {
+  on_thread(*threads_.shards.front(), [&](NodeThread& thread) {
     for (const auto& [id, row] : thread.unit->services().cluster().nodes())
       if (row.state == NodeState::member && row.peer_port != 0 && invitation.nodes.size() < kMostInviters)
         invitation.nodes.push_back({row.peer_host, row.peer_port});
@@ -353,16 +341,16 @@ Result<ClusterChanged> Node::invite() {
   return ClusterChanged{invitation_text(invitation)};
 }
 
-bool Node::has_topics() {
+bool Membership::has_topics() {
   bool found = false;
-  on_thread(*threads_.front(), [&](Thread& thread) {
+  on_thread(*threads_.shards.front(), [&](NodeThread& thread) {
     found = std::ranges::any_of(thread.unit->services().cluster().topics(),
                                 [](const auto& topic) { return !topic.second.internal; });
   });
   return found;
 }
 
-Result<ClusterChanged> Node::join(const std::string& text) {
+Result<ClusterChanged> Membership::join(const std::string& text) {
   const auto invitation = parse_invitation(text);
   if (!invitation) return fail(invitation.error());
   if (invitation->cluster_id == identity_.cluster_id) return ClusterChanged{{}, identity_.node};
@@ -374,7 +362,7 @@ Result<ClusterChanged> Node::join(const std::string& text) {
     return fail(Errc::invalid_argument,
                 "this node has topics, which joining would erase. Let the node with the data invite the others, or "
                 "delete the topics");
-  if (auto reachable = check_reachable(); !reachable) return fail(reachable.error());
+  if (auto reachable = listeners_.check_reachable(); !reachable) return fail(reachable.error());
   const auto key = store_cluster_key(settings_.data_dir, invitation->key);
   if (!key) return fail(key.error());
   const auto self = describe_self();
@@ -386,6 +374,22 @@ Result<ClusterChanged> Node::join(const std::string& text) {
   if (auto sound = identity_of(joined->value(), identity_.shards); !sound) return fail(sound.error());
   admitted_ = std::move(*joined);
   return ClusterChanged{{}, NodeId(admitted_->node())};
+}
+
+void Membership::review_admission() {
+  if (admitted_ && has_topics()) {
+    log_error(
+        "a client has created a topic meanwhile, so this node stays a single one. `sluice node remove {}` makes the "
+        "cluster forget it",
+        admitted_->node());
+    admitted_.reset();
+  }
+}
+
+void Membership::store_admission() {
+  if (const auto admitted = std::exchange(admitted_, std::nullopt))
+    if (auto written = write_joining(settings_.data_dir, *admitted); !written)
+      log_error("this node stays a single one: {}", written.error().message);
 }
 
 }  // namespace sluice::broker
