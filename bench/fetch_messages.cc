@@ -43,12 +43,12 @@ FetchedPartition next_fetched(ByteReader& reply) {
   reply.skip(8 + 8 + 4);  // high watermark, last stable offset, no aborted transactions
   ByteSpan records = reply.take(static_cast<std::size_t>(std::max(reply.be<std::int32_t>(), 0)));
   if (error != 0 || reply.failed()) end_fetching(fetched.index, fmt::format("error {}", error));
-  fetched.bytes = records.size();
   for (; records.size() >= kBatchHeaderSize; ++fetched.batches) {
     const auto header = parse_batch_header(records);
     if (!header) end_fetching(fetched.index, header.error().message);
     if (header->size_bytes > records.size()) break;
     fetched.next_offset = header->next_offset().value;
+    fetched.bytes += header->size_bytes;
     records = records.subspan(header->size_bytes);
   }
   return fetched;

@@ -2,12 +2,13 @@
 // connection, with a fixed number in flight, round robin over partitions, and measures the time of each.
 // The broker and the floor get the same bytes; the floor's replies contain only the correlation id.
 //
-//   bench_produce --port P [--topic T] [--partitions N] [--record-bytes N] [--records N] [--in-flight N]
+//   bench_produce --port P [--topic T] [--partitions N] [--record-bytes N] [--records N] [--batches N] [--in-flight N]
 //                 [--mib N | --seconds N] [--mb-per-s N | --per-s N] [--reader 1] [--tls 1] [--login FILE]
 //
 // --records is the number of records in a batch. --seconds sets the duration, instead of the number of MiB.
 // --mb-per-s limits the speed (0: no limit), and --per-s limits the number of requests a second. The program
 // prints one line of JSON: bytes of batches, seconds, MB/s, latency percentiles in microseconds, errors.
+// --batches gives each request a batch for so many partitions, but at most for all.
 // With --reader, a latency ends when a consumer has the batch. That needs --mib.
 #include <fmt/format.h>
 #include <sys/prctl.h>
@@ -37,6 +38,7 @@ struct Load {
   std::uint64_t requests;  ///< the number of requests, or
   double seconds;          ///< the duration, if it is not 0
   double bytes_per_second;
+  std::size_t batches = 1;  ///< in a request
 };
 
 /// Builds a batch whose values cannot be compressed.
@@ -56,10 +58,10 @@ std::vector<std::byte> build_batch(const Load& load) {
   return builder.build();
 }
 
-/// A request, and the position of the partition in it.
+/// A request, and the positions of the partitions in it.
 struct Request {
   std::vector<std::byte> bytes;
-  std::size_t partition_at = 0;
+  std::vector<std::size_t> partitions_at;
 };
 
 Request build_request(const Load& load, ByteSpan batch) {
@@ -70,11 +72,13 @@ Request build_request(const Load& load, ByteSpan batch) {
   out.be(std::int32_t{30'000});
   out.be(std::int32_t{1});
   put_string(out, load.topic);
-  out.be(std::int32_t{1});
-  request.partition_at = out.size();
-  out.be(std::int32_t{0});
-  out.be(static_cast<std::int32_t>(batch.size()));
-  out.raw(batch);
+  out.be(static_cast<std::int32_t>(load.batches));
+  for (std::size_t nth = 0; nth < load.batches; ++nth) {
+    request.partitions_at.push_back(out.size());
+    out.be(std::int32_t{0});
+    out.be(static_cast<std::int32_t>(batch.size()));
+    out.raw(batch);
+  }
   request.bytes = end_request(std::move(out));
   return request;
 }
@@ -82,8 +86,11 @@ Request build_request(const Load& load, ByteSpan batch) {
 /// The reply has the correlation id (4), topics (4), name (2 +
 /// n), partitions (4), partition (4), and then the error code.
 bool holds_error(ByteSpan reply, const Load& load) {
-  const std::size_t at = 4 + 4 + 2 + load.topic.size() + 4 + 4;
-  return reply.size() > 4 && load_be<std::int16_t>(reply.data() + at) != 0;
+  constexpr std::size_t kPartitionBytes = 4 + 2 + 8 + 8;
+  const std::size_t first = 4 + 4 + 2 + load.topic.size() + 4 + 4;
+  for (std::size_t nth = 0; nth < load.batches && reply.size() > 4; ++nth)
+    if (load_be<std::int16_t>(reply.data() + first + nth * kPartitionBytes) != 0) return true;
+  return false;
 }
 
 struct Outcome {
@@ -100,7 +107,8 @@ class Generator {
         replies_(connection, 1U << 20),
         load_(load),
         request_(build_request(load, batch)),
-        pause_(load.bytes_per_second > 0 ? static_cast<double>(batch.size()) / load.bytes_per_second : 0) {
+        pause_(load.bytes_per_second > 0 ? static_cast<double>(batch.size() * load.batches) / load.bytes_per_second
+                                         : 0) {
     outcome_.latencies_us.reserve(load.seconds > 0 ? 1U << 20 : load.requests);
   }
 
@@ -130,7 +138,9 @@ class Generator {
   void start() {
     if (!due()) std::this_thread::sleep_until(begin_ + to_clock(static_cast<double>(started_) * pause_));
     store_be(request_.bytes.data() + kCorrelationAt, static_cast<std::int32_t>(started_));
-    store_be(request_.bytes.data() + request_.partition_at, static_cast<std::int32_t>(started_ % load_.partitions));
+    std::uint64_t batch = started_ * load_.batches;
+    for (const std::size_t at : request_.partitions_at)
+      store_be(request_.bytes.data() + at, static_cast<std::int32_t>(batch++ % load_.partitions));
     sent_.push_back(SteadyClock::now());
     connection_.send(request_.bytes);
     ++started_;
@@ -160,12 +170,14 @@ class Generator {
 
 Outcome run_with_reader(Generator& generator, const Load& load, const Arguments& given) {
   TailReader reader(given, load.topic, load.partitions);
-  auto reading = std::async(std::launch::async, [&] { return reader.read(load.requests); });
+  auto reading = std::async(std::launch::async, [&] { return reader.read(load.requests * load.batches); });
   Outcome outcome = generator.run();
   if (outcome.errors > 0 || outcome.answered != load.requests) std::_Exit(1);  // the reader would wait for ever
   const auto arrivals = reading.get();
   for (std::size_t nth = 0; nth < load.requests; ++nth) {
-    const auto arrived = arrivals[nth % load.partitions].at(nth / load.partitions);
+    SteadyClock::time_point arrived;
+    for (std::size_t batch = nth * load.batches; batch < (nth + 1) * load.batches; ++batch)
+      arrived = std::max(arrived, arrivals[batch % load.partitions].at(batch / load.partitions));
     outcome.latencies_us[nth] = std::chrono::duration<double, std::micro>(arrived - outcome.sent_at[nth]).count();
   }
   return outcome;
@@ -175,11 +187,12 @@ Outcome run_with_reader(Generator& generator, const Load& load, const Arguments&
 
 int main(int argc, char** argv) {
   prctl(PR_SET_TIMERSLACK, 1000);
-  const Arguments given(argc, argv,
-                        "--port P [--topic T] [--partitions N] [--record-bytes N] [--records N] [--in-flight N] "
-                        "[--mib N | --seconds N] [--mb-per-s N | --per-s N] [--reader 1] [--tls 1] [--login FILE]",
-                        {"port", "topic", "partitions", "record-bytes", "records", "in-flight", "mib", "seconds",
-                         "mb-per-s", "per-s", "reader", "tls", "login"});
+  const Arguments given(
+      argc, argv,
+      "--port P [--topic T] [--partitions N] [--record-bytes N] [--records N] [--batches N] [--in-flight N] "
+      "[--mib N | --seconds N] [--mb-per-s N | --per-s N] [--reader 1] [--tls 1] [--login FILE]",
+      {"port", "topic", "partitions", "record-bytes", "records", "batches", "in-flight", "mib", "seconds", "mb-per-s",
+       "per-s", "reader", "tls", "login"});
   Load load{.topic = given.text("topic", "bench"),
             .record_bytes = given.number("record-bytes", 1024),
             .records = std::max<std::uint64_t>(given.number("records", 1), 1),
@@ -189,9 +202,11 @@ int main(int argc, char** argv) {
             .seconds = static_cast<double>(given.number("seconds", 0)),
             .bytes_per_second = static_cast<double>(given.number("mb-per-s", 0)) * 1e6};
   const std::vector<std::byte> batch = build_batch(load);
+  load.batches = std::clamp<std::size_t>(given.number("batches", 1), 1, load.partitions);
+  const std::size_t request_bytes = load.batches * batch.size();
   if (const std::uint64_t rate = given.number("per-s", 0); rate != 0)
-    load.bytes_per_second = static_cast<double>(rate * batch.size());
-  load.requests = std::max<std::uint64_t>(1, (given.number("mib", 1) << 20) / batch.size());
+    load.bytes_per_second = static_cast<double>(rate * request_bytes);
+  load.requests = std::max<std::uint64_t>(1, (given.number("mib", 1) << 20) / request_bytes);
   Connection connection(given);
   Generator generator(connection, load, batch);
   Outcome outcome = given.number("reader", 0) != 0 ? run_with_reader(generator, load, given) : generator.run();
@@ -201,7 +216,7 @@ int main(int argc, char** argv) {
   const auto at = [&](double q) {
     return latencies[static_cast<std::size_t>(q * static_cast<double>(latencies.size() - 1))];
   };
-  const double bytes = static_cast<double>(outcome.answered) * static_cast<double>(batch.size());
+  const double bytes = static_cast<double>(outcome.answered) * static_cast<double>(request_bytes);
   fmt::print(
       "{{\"bytes\": {:.0f}, \"seconds\": {:.4f}, \"mb_per_s\": {:.1f}, \"p50_us\": {:.1f}, \"p99_us\": {:.1f}, "
       "\"max_us\": {:.1f}, \"requests\": {}, \"errors\": {}}}\n",

@@ -108,9 +108,9 @@ class Round:
         broker.topic("bench")
         cipher = cipher_seconds_a_gb()
         # The first run of each kind warms up the broker, and the page cache.
-        produced = [servers.measured(broker, directory, mib=mib, tls=tls, **servers.BULK) for tls in (1, 0, 1)]
+        produced = [servers.measured(broker, directory, mib=mib, tls=tls, **servers.PIPELINED) for tls in (1, 0, 1)]
         fetched = [consume(broker, mib=mib - 1, tls=tls) for tls in (1, 0, 1)]
-        deep = [servers.measured(broker, directory, mib=mib, tls=tls, **servers.BULK | {"in_flight": DEEP}) for tls in (0, 1)]
+        deep = [servers.measured(broker, directory, mib=mib, tls=tls, **servers.PIPELINED | {"in_flight": DEEP}) for tls in (0, 1)]
         broker.stop()
         self.figures["deep rate"].add(*(run["mb_per_s"] for run in deep))
         for name, (_, plain, secure) in (("produce", produced), ("fetch", fetched)):

@@ -16,7 +16,7 @@ WARM_MIB, MIB = 2048, 3072
 
 def produce(partitions: int, server: bench_java.Server, directory: pathlib.Path) -> dict[str, float]:
     bench_kafka.make_topic(server, "bench", partitions).close()
-    bulk = servers.BULK | {"partitions": partitions, "cpus": os.sched_getaffinity(0)}
+    bulk = servers.PIPELINED | {"partitions": partitions, "cpus": os.sched_getaffinity(0)}
     share = 4 if isinstance(server, bench_kafka.SyncingKafka) else 1  # it has no cache to fill
     servers.measured(server, directory, mib=WARM_MIB // share, **bulk)
     return servers.measured(server, directory, mib=MIB // share, **bulk)
@@ -37,6 +37,6 @@ def run(options: argparse.Namespace) -> Table:
         thousand.add(seen[1][-1]["mb_per_s"], seen[1000][-1]["mb_per_s"])
     return Table("bulk", "batches of 64 KiB, acks=all", [
         peers.HOW,
-        f"{servers.BULK['in_flight']} requests are in flight. A new server gets {WARM_MIB} MiB to warm up, and then {MIB} MiB. "
+        f"{servers.PIPELINED['in_flight']} requests are in flight. A new server gets {WARM_MIB} MiB to warm up, and then {MIB} MiB. "
         f"{peers.SYNCING} gets a quarter of that.",
     ], [*figures.by_name.values(), thousand], [servers.what_limits(f"the broker with {count}", runs) for count, runs in seen.items()])

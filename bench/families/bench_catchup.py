@@ -30,7 +30,7 @@ def run(options: argparse.Namespace) -> Table:
     with servers.Scratch() as directory, bench_nodes.three(directory, True, 1, settings) as (leader, _, follower):
         def fall_behind(mib: int) -> None:
             follower.kill()
-            produce([leader], mib=mib, **servers.BULK)
+            produce([leader], mib=mib, **servers.PIPELINED)
             subprocess.run(["sync"], check=True)
         bench_nodes.command(leader, "topic", "create", "bench", "--partitions", "1")
         for _ in range(options.rounds):

@@ -27,9 +27,9 @@ def measure(joined: bool, journal_mib: int) -> dict[str, float]:
         targets = nodes[:1] if joined else nodes
         for node in targets:
             bench_nodes.command(node, "topic", "create", "bench", "--partitions", "1")
-        produce(targets, mib=WARM_MIB, **servers.BULK)
+        produce(targets, mib=WARM_MIB, **servers.PIPELINED)
         before = [node.cpu_seconds() for node in nodes]
-        bulk = produce(targets, mib=BULK_MIB, **servers.BULK)
+        bulk = produce(targets, mib=BULK_MIB, **servers.PIPELINED)
         bench_nodes.leads(nodes[0])
         cpu = [(node.cpu_seconds() - used) / (bulk[0]["bytes"] / 1e9) for node, used in zip(nodes, before)]
         single = produce(targets, mib=RECORDS_MIB, records=1, in_flight=1)

@@ -149,7 +149,7 @@ def read_rates(program: str, journal_mib: int) -> tuple[float, float]:
     with bench_against.brokers_run(program), servers.Scratch() as directory:
         broker = servers.Broker(directory, journal_mib)
         broker.topic("bench")
-        servers.measured(broker, directory, mib=LOG_MIB, **servers.BULK)
+        servers.measured(broker, directory, mib=LOG_MIB, **servers.PIPELINED)
         broker.restart()
         for path in broker.data.glob("group-*/*/*.log"):
             with open(path, "rb") as segment:

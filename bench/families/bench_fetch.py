@@ -64,7 +64,7 @@ def run(options):
         with servers.Scratch() as directory:
             broker = servers.Broker(directory, options.journal_mib)
             broker.topic("bench")
-            servers.measured(broker, directory, mib=LOG_MIB, **servers.BULK)
+            servers.measured(broker, directory, mib=LOG_MIB, **servers.PIPELINED)
             consume(broker, mib=LOG_MIB - 1)
             again = consume(broker, mib=LOG_MIB - 1)
             broker.stop()

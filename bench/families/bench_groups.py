@@ -141,7 +141,7 @@ def consuming_cpu(broker: Any) -> tuple[float, float]:
     connection = wire.Connection(broker)
     load.create_topic(connection, "consumed", 1)
     connection.close()
-    servers.end_load(servers.start_load("bench_produce", broker.port, topic="consumed", mib=CONSUMED_MIB, **servers.BULK))
+    servers.end_load(servers.start_load("bench_produce", broker.port, topic="consumed", mib=CONSUMED_MIB, **servers.PIPELINED))
     used = []
     for group in (None, None, "readers"):  # the first time warms up
         consumer = confluent_kafka.Consumer({"bootstrap.servers": f"127.0.0.1:{broker.port}", "group.id": group or "none",

@@ -187,7 +187,7 @@ def run(options: argparse.Namespace) -> Table:
             with servers.Scratch() as directory:
                 server: Kafka | Sluice = Kafka(directory) if name == "Kafka" else Sluice(directory)
                 make_topic(server, "bench", 1).close()
-                bulk = servers.BULK | {"topic": "bench", "cpus": os.sched_getaffinity(0)}
+                bulk = servers.PIPELINED | {"topic": "bench", "cpus": os.sched_getaffinity(0)}
                 servers.measured(server, directory, mib=WARM_MIB, **bulk)
                 seen[name].append(servers.measured(server, directory, mib=mib, **bulk))
                 rates.append(many_partitions(server))
@@ -197,6 +197,6 @@ def run(options: argparse.Namespace) -> Table:
         many.add(*rates)
     return Table("kafka", f"against Apache Kafka {VERSION}", [
         f"Both with their defaults, so Kafka syncs nothing and Sluice every record. Kafka is one node in KRaft mode on Java {java_version()}. "
-        f"1 KiB records in 64 KiB batches, acks=all, {servers.BULK['in_flight']} requests in flight; {mib} MiB after {WARM_MIB} MiB to warm up. "
+        f"1 KiB records in 64 KiB batches, acks=all, {servers.PIPELINED['in_flight']} requests in flight; {mib} MiB after {WARM_MIB} MiB to warm up. "
         "Servers and load share all cores.",
     ], [rate, cpu, many], [servers.what_limits(name, runs) for name, runs in seen.items()])

@@ -50,9 +50,9 @@ def measure(nodes: list, directory: pathlib.Path) -> tuple[float, float, float]:
             return client.ask("CreateTopics", [("bench", -1, -1, [(0, [1, 2, 3])], [])], 60_000, False)["topics"][0]["error"] == 0
         servers.process.wait_until(is_created, "the topic is created", 60)
         servers.process.wait_until(lambda: client.answers("Produce", None, -1, 60_000, [("bench", [(0, load.batch(100))])]) == {"bench": 0}, "it takes records")
-    produce(nodes[:1], mib=WARM_MIB, **servers.BULK)
+    produce(nodes[:1], mib=WARM_MIB, **servers.PIPELINED)
     before, disk = sum(node.cpu_seconds() for node in nodes), bench_machine.DiskUse(directory)
-    bulk = produce(nodes[:1], mib=BULK_MIB, **servers.BULK)[0]
+    bulk = produce(nodes[:1], mib=BULK_MIB, **servers.PIPELINED)[0]
     cpu = (sum(node.cpu_seconds() for node in nodes) - before) / (bulk["bytes"] / 1e9)
     return bulk["mb_per_s"], cpu, (disk.written_bytes() or math.nan) / len(nodes) / bulk["bytes"]
 

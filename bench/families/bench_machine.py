@@ -44,11 +44,11 @@ class DiskUse:
         self.begin, self.before = time.monotonic(), self.read()
 
     def read(self):
-        """(bytes written, seconds with something under way)"""
+        """(bytes written, seconds with something under way, writes)"""
         for line in pathlib.Path("/proc/diskstats").read_text().splitlines():
             fields = line.split()
             if fields[:2] == self.key:
-                return int(fields[9]) * 512, int(fields[12]) / 1000
+                return int(fields[9]) * 512, int(fields[12]) / 1000, int(fields[7])
         return None
 
     def busy(self):
@@ -61,3 +61,7 @@ class DiskUse:
     def written_bytes(self):
         now = self.read()
         return None if now is None or self.before is None else now[0] - self.before[0]
+
+    def writes(self) -> int | None:
+        now = self.read()
+        return None if now is None or self.before is None else now[2] - self.before[2]

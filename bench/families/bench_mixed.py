@@ -31,15 +31,15 @@ def run(options):
             broker = servers.Broker(directory, options.journal_mib)
             broker.topic("small")
             broker.topic("large")
-            servers.measured(broker, directory, topic="large", mib=WARM_MIB, **servers.BULK)
+            servers.measured(broker, directory, topic="large", mib=WARM_MIB, **servers.PIPELINED)
             alone = probe(broker)
-            large = servers.start_load("bench_produce", broker.port, topic="large", seconds=SECONDS + 1, **servers.BULK)
+            large = servers.start_load("bench_produce", broker.port, topic="large", seconds=SECONDS + 1, **servers.PIPELINED)
             beside = probe(broker)
             rate.add(None, servers.end_load(large)["mb_per_s"])
             broker.stop()
         p99.add(alone["p99_us"], beside["p99_us"])
         p50.add(alone["p50_us"], beside["p50_us"])
     return Table("mixed", "acknowledgement of one 1 KiB record in flight, beside a producer at full rate", [
-        f"{SECONDS} s alone, and {SECONDS} s beside 64 KiB batches, {servers.BULK['in_flight']} in flight, of another topic; "
+        f"{SECONDS} s alone, and {SECONDS} s beside 64 KiB batches, {servers.PIPELINED['in_flight']} in flight, of another topic; "
         f"after {WARM_MIB} MiB to warm up. Journal {options.journal_mib} MiB.",
     ], [p99, p50, rate])

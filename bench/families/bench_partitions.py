@@ -24,8 +24,8 @@ def run(options):
             with servers.Scratch() as directory:
                 broker = servers.Broker(directory, options.journal_mib, settings=settings)
                 broker.topic("bench", partitions)
-                servers.measured(broker, directory, partitions=partitions, mib=WARM_MIB, **servers.BULK)
-                seen[name].append(servers.measured(broker, directory, partitions=partitions, mib=mib, **servers.BULK))
+                servers.measured(broker, directory, partitions=partitions, mib=WARM_MIB, **servers.PIPELINED)
+                seen[name].append(servers.measured(broker, directory, partitions=partitions, mib=mib, **servers.PIPELINED))
                 broker.stop()
         last = {name: runs[-1] for name, runs in seen.items()}
         rate.add(last[ONE]["mb_per_s"], last[MANY]["mb_per_s"])
@@ -33,5 +33,5 @@ def run(options):
         journaled.add(last[JOURNALED]["mb_per_s"], last[MANY]["mb_per_s"])
     return Table("partitions", f"{PARTITIONS} partitions round robin against one, the same 64 KiB batches, acks=all", [
         f"{mib} MiB of batches after {WARM_MIB} MiB to warm up, journal {options.journal_mib} MiB, "
-        f"{servers.BULK['in_flight']} requests in flight.",
+        f"{servers.PIPELINED['in_flight']} requests in flight.",
     ], [rate, cpu, journaled], [servers.what_limits(name, runs) for name, runs in seen.items()])

@@ -68,7 +68,7 @@ def rates(directory: pathlib.Path, journal_mib: int) -> dict[str, float]:
     broker.topic("bench")
     seen = {"memory": bench_load.resident_mib(broker)}
     for _ in range(2):  # the first run warms up the broker, and the page cache
-        seen["produce"] = servers.measured(broker, directory, mib=RATE_MIB, **servers.BULK)["mb_per_s"]
+        seen["produce"] = servers.measured(broker, directory, mib=RATE_MIB, **servers.PIPELINED)["mb_per_s"]
     for _ in range(2):
         seen["fetch"] = consume(broker, mib=RATE_MIB - 1)["mb_per_s"]
     seen["publish"] = publish(broker, mode="full", topic="native", seconds_tenths=15)["per_second"]

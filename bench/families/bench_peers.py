@@ -14,10 +14,11 @@ HOW = f"Kafka {bench_kafka.VERSION} syncs nothing by default. '{SYNCING}' has lo
 Results = dict[str, dict[str, float]]
 
 
-def measure(options: argparse.Namespace, load: Callable[[bench_java.Server, pathlib.Path], dict[str, float]]) -> Results:
+def measure(options: argparse.Namespace, load: Callable[[bench_java.Server, pathlib.Path], dict[str, float]],
+            names: tuple[str, ...] = tuple(KINDS)) -> Results:
     """The results by server. `--against` needs no peers, so the broker stands in for them."""
     results = {}
-    for name in [BROKER] if options.against else KINDS:
+    for name in [BROKER] if options.against else names:
         with bench_java.serving(KINDS[name]) as (server, directory):
             results[name] = load(server, directory)
     return {KAFKA: results[BROKER]} | results

@@ -102,7 +102,7 @@ def followers_p99(broker: process.Broker) -> tuple[float, float]:
 
 def beside_producers(broker: process.Broker) -> float:
     servers.clients.create_topic(broker, "bench", 1, **{"retention.bytes": str(1 << 30)})
-    load = servers.start_load("bench_produce", broker.port, seconds=600, **servers.BULK)
+    load = servers.start_load("bench_produce", broker.port, seconds=600, **servers.PIPELINED)
     try:
         time.sleep(1)
         figure = followers_p99(broker)[0]

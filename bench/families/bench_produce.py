@@ -32,8 +32,8 @@ def run(options):
                     server = broker = servers.Broker(directory, options.journal_mib)
                     broker.topic("bench")
                     io = broker.io_name
-                cold = servers.measured(server, directory, mib=COLD_MIB, **servers.BULK)
-                warm = servers.measured(server, directory, mib=mib, **servers.BULK)
+                cold = servers.measured(server, directory, mib=COLD_MIB, **servers.PIPELINED)
+                warm = servers.measured(server, directory, mib=mib, **servers.PIPELINED)
                 server.stop()
             runs[name] = (cold, warm)
             seen[name].append(warm)
@@ -42,7 +42,7 @@ def run(options):
             warm.add(runs["floor"][1][figure], runs["broker"][1][figure])
         fresh_rate.add(runs["floor on new ground"][1]["mb_per_s"], runs["broker"][1]["mb_per_s"])
     table = Table("produce", "1 KiB records in 64 KiB batches, acks=all", [
-        f"{mib} MiB of batches after {COLD_MIB} MiB to warm up, journal {options.journal_mib} MiB, {servers.BULK['in_flight']} requests in flight.",
+        f"{mib} MiB of batches after {COLD_MIB} MiB to warm up, journal {options.journal_mib} MiB, {servers.PIPELINED['in_flight']} requests in flight.",
         f"Servers on one core, the load generator on another. Every journal write is synced (O_DIRECT, dsync); engine {io}.",
     ], [cpu, rate, fresh_rate, cold_cpu, cold_rate])
     table.notes += [servers.what_limits(name, runs) for name, runs in seen.items()]

@@ -14,7 +14,7 @@ WARM_MIB, MIB, FLOOR_MIB, SPIN_US = 1536, 256, 256, 50
 
 def paced(port: int, **more: int) -> dict[str, float]:
     cpus = os.sched_getaffinity(0)
-    servers.end_load(servers.start_load("bench_produce", port, cpus, topic="warm", partitions=PARTITIONS, mib=WARM_MIB, **servers.BULK))
+    servers.end_load(servers.start_load("bench_produce", port, cpus, topic="warm", partitions=PARTITIONS, mib=WARM_MIB, **servers.PIPELINED))
     return servers.end_load(servers.start_load("bench_produce", port, cpus, partitions=PARTITIONS, records=RECORDS, in_flight=128,
                                                mb_per_s=MB_PER_S, mib=MIB, **more))
 

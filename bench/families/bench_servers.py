@@ -26,8 +26,10 @@ import clients  # noqa: E402
 process.STILL.clear()
 
 SERVER_CORE, LOAD_CORE = bench_machine.cores()
-# Full rate: 1 KiB records in 64 KiB batches, 3 MiB in flight: two writes of the floor, and one to come.
-BULK = {"record_bytes": 1024, "records": 64, "in_flight": 128}
+# 1 KiB records in 64 KiB batches. Kafka's clients keep 5 requests in flight.
+BULK = {"record_bytes": 1024, "records": 64, "in_flight": 5}
+# So many requests keep the disk busy, whatever its latency is.
+PIPELINED = BULK | {"in_flight": 128}
 
 
 class Scratch:
@@ -108,6 +110,7 @@ def measured(server, directory, **options):
     result["core_busy"] = cpu / result["seconds"]
     result["disk_busy"] = busy
     result["disk_bytes_per_byte"] = None if written is None else written / result["bytes"]
+    result["disk_writes"] = disk.writes()
     return result
 
 

@@ -57,6 +57,16 @@ class BenchPrograms(BrokerTest):
         self.assertEqual(load.wait(LIMIT_S), 1)
         self.assertIn("a message came damaged", load.stderr.read())
 
+    def test_requests_and_fetches_span_partitions(self):
+        broker = self.broker()
+        create_topic(broker, "bench", 6)
+        sent = self.told("bench_produce", broker.port, records=16, batches=4, partitions=6, mib=4, reader=1)
+        ends = [watermarks(broker, "bench", p)[1] for p in range(6)]
+        self.assertEqual(sum(ends), sent["requests"] * 4 * 16)
+        self.assertLessEqual(max(ends) - min(ends), 16, "round robin")
+        self.assertEqual(self.told("bench_fetch", broker.port, partitions=6, reply_kib=8192, mib=3)["bytes"], sent["bytes"])
+        self.assertEqual(self.load("bench_produce", broker.port, batches=7, partitions=7)[0], 1, "the last partition of a request is missing")
+
     def test_what_is_produced_can_be_fetched(self):
         broker = self.broker()
         create_topic(broker, "bench", 2)
