@@ -1,5 +1,8 @@
 """The size limits of one Fetch, with hand-written requests: max_bytes
 of the reply, and partition_max_bytes of a partition (KIP-74)."""
+import re
+import urllib.request
+
 import clients
 import wire
 from broker import BrokerTest
@@ -8,7 +11,7 @@ from broker import BrokerTest
 class FetchLimits(BrokerTest):
     def setUp(self):
         super().setUp()
-        self.node = self.broker(shards=2)
+        self.node = self.broker("--metrics-listen", "127.0.0.1:0", shards=2)
         clients.create_topic(self.node, "large", partitions=4)
         for partition in range(4):
             for _ in range(3):
@@ -39,3 +42,44 @@ class FetchLimits(BrokerTest):
         self.assertGreater(one, 1000)
         self.assertEqual(others, [0, 0, 0])
         self.assertEqual(sum(self.sizes([0, 1, 2, 3], max_bytes=5 * one + 10)), 5 * one)
+
+
+class StoredFetchLimits(FetchLimits):
+    """The same limits hold for records that are only in their segments."""
+
+    def setUp(self):
+        super().setUp()
+        self.store()
+
+    def store(self):
+        self.node.terminate()
+        self.node.start()
+        self.client = wire.Connection(self.node)
+        self.addCleanup(self.client.close)
+
+    def fetch(self, partitions, **limits):
+        self.client.send(wire.fetch(0, -1, partitions, **limits))
+        return [len(outcome.records) for outcome in wire.fetched(self.client.reply()[1], 11).partitions.values()]
+
+    def test_segments_are_read_only_for_the_partitions_that_fit_the_reply(self):
+        clients.create_topic(self.node, "wide", partitions=40)
+        batch = wire.record_batch([b"x" * 30_000])
+        for partition in list(range(40)) * 2:
+            self.client.send(wire.produce_v3("wide", partition, batch))
+            self.assertEqual(wire.produced(self.client.reply()[1])[0], 0)
+        self.store()
+        wide = [("wide", p, 0) for p in range(40)]
+        self.assertEqual(self.fetch(wide, max_bytes=8 * len(batch) + 10), [2 * len(batch)] * 4 + [0] * 36)
+        with urllib.request.urlopen(f"http://{self.node.metrics_address}/metrics", timeout=20) as page:
+            read = re.findall(r"^sluice_segment_read_bytes_total\S* (\S+)$", page.read().decode(), re.MULTILINE)
+        self.assertEqual(sum(map(float, read)), 8 * len(batch))
+        self.assertEqual(self.fetch(wide, max_bytes=50 << 20, partition_bytes=1 << 20), [2 * len(batch)] * 40)
+
+    def test_the_order_of_the_request_decides_between_stored_and_new_records(self):
+        clients.produce(self.node, "large", ["x" * 1000], partition=1)
+        stored, new, idle = ("large", 0, 2), ("large", 1, 3), ("large", 2, 3)
+        one, = self.fetch([stored])
+        for order in ([idle, stored, new], [idle, new, stored]):
+            self.assertEqual(self.fetch(order), [0, one, one])
+            # A reply that is full must not wait for min_bytes.
+            self.assertEqual(self.fetch(order, max_bytes=one + 10, min_bytes=one + 5, wait_ms=3_600_000), [0, one, 0])

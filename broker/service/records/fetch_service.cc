@@ -12,6 +12,7 @@ namespace {
 constexpr std::size_t kReadATurn = 256;
 /// A shard may have so many more partitions of a fetch than its share.
 constexpr std::size_t kUnevenParts = 4;
+constexpr std::size_t kMostStoredReads = 16;
 }  // namespace
 
 FetchService::~FetchService() {
@@ -52,6 +53,7 @@ void FetchService::begin_round(CallId id, std::optional<ShardId> only) {
   Call& call = *found->second;
   call.moved = call.waits = false;
   call.only = only;
+  call.placed_parts = call.placed_bytes = 0;
   if (!only) call.results.assign(call.request.parts.size(), {});
   call.round_bytes = call.request.max_bytes;
   if (call.request.budget) {
@@ -75,7 +77,7 @@ void FetchService::read_round(CallId id) {
       call.shard_of_part[nth] = route->shard;
       std::vector<Item>& items = by_shard[route->shard.value];
       if (items.empty()) items.reserve(call.request.parts.size() / context_.shard_count + kUnevenParts);
-      items.push_back({nth, route->group, route->id, part, call.request.isolation});
+      items.push_back({nth, route->group, route->id, part, call.request.isolation, call.request.parts.size() == 1});
     } else {
       call.results[nth].error = route.error();
       failed = true;
@@ -106,25 +108,54 @@ void FetchService::take_answers(CallId id, std::vector<Answer> answers) {
   for (Answer& answer : answers) {
     call.results[answer.nth] = std::move(answer.result);
     call.lags |= answer.has_more;
+    if (answer.is_stored) call.stored.insert(answer.nth);
   }
-  if (--call.shards_reading == 0) round_done(id);
+  if (--call.shards_reading > 0 || (!call.stored.empty() && read_stored(id, call))) return;
+  call.lags |= !call.stored.empty();
+  round_done(id);
+}
+
+bool FetchService::read_stored(CallId id, Call& call) {
+  if (!place_parts(call, *call.stored.begin())) return false;
+  std::size_t room = call.round_bytes - std::min(call.round_bytes, call.placed_bytes);
+  if (call.placed_bytes > 0 && room <= call.round_bytes / 8) return false;  // the rest is not worth a wait for the disk
+  for (std::size_t nth = call.placed_parts; !call.stored.empty() && call.shards_reading < kMostStoredReads; ++nth) {
+    const FetchPart& part = call.request.parts[nth];
+    const bool is_stored = nth == *call.stored.begin();
+    // A read brings a whole batch, however small its limit is.
+    const std::size_t bytes = is_stored ? std::max(part.max_bytes, call.first_batch) : call.results[nth].bytes;
+    if (bytes > room && call.shards_reading > 0) break;
+    const std::size_t allowed = std::min(bytes, room);
+    room -= allowed;
+    if (!is_stored) continue;
+    call.stored.erase(nth);
+    const auto route = context_.route(part.topic, part.partition);
+    if (!route) {
+      call.results[nth].error = route.error();
+      continue;
+    }
+    ++call.shards_reading;
+    context_.post_to<FetchService>(
+        route->shard,
+        [item = Item{nth, route->group, route->id, part, call.request.isolation, true}, origin = context_.id, id,
+         allowed](FetchService& owner) { owner.read_local(origin, id, {item}, allowed, false); });
+  }
+  return call.shards_reading > 0;
 }
 
 void FetchService::round_done(CallId id) {
   const auto found = calls_.find(id);
   if (found == calls_.end()) return;
   Call& call = *found->second;
-  std::size_t bytes = 0;
+  place_parts(call, call.results.size());
   bool at_once = call.request.parts.empty() || call.lags;
-  for (const FetchPartResult& result : call.results) {
-    bytes += result.bytes;
+  for (const FetchPartResult& result : call.results)
     at_once |= result.error.has_value() || result.diverging.has_value();
-  }
   if (call.request.budget) call.request.budget->end_read();
   const SteadyTime now = context_.clock.steady();
   context_.stats.fetch_ns.record(static_cast<std::uint64_t>((now - call.round_began).count()));
   const std::size_t enough = std::min(call.request.min_bytes, call.round_bytes);  // the budget may allow no more
-  if (at_once || bytes >= enough || now >= call.deadline || context_.draining) return answer(id);
+  if (at_once || call.placed_bytes >= enough || now >= call.deadline || context_.draining) return answer(id);
   for (FetchPartResult& result : call.results) {
     result.batches.clear();
     result.aborted.clear();
@@ -169,7 +200,6 @@ void FetchService::answer(CallId id) {
       context_.post_to<FetchService>(
           ShardId(shard), [origin = context_.id, id](FetchService& owner) { owner.remove_watch(origin, id); });
   }
-  trim(call->request.parts, call->round_bytes, call->results);
   count(*call);
   call->done(std::move(call->results));
 }
@@ -186,18 +216,21 @@ void FetchService::count(const Call& call) {
   }
 }
 
-void FetchService::trim(const std::vector<FetchPart>& parts, std::size_t max_bytes,
-                        std::vector<FetchPartResult>& results) {
-  std::size_t used = 0;
-  for (std::size_t nth = 0; nth < results.size(); ++nth) {
-    FetchPartResult& result = results[nth];
+bool FetchService::place_parts(Call& call, std::size_t end) {
+  bool has_room = true;
+  for (; call.placed_parts < end; ++call.placed_parts) {
+    FetchPartResult& result = call.results[call.placed_parts];
     std::size_t kept = 0, bytes = 0;
     for (; kept < result.batches.size(); ++kept) {
       const std::size_t size = result.batches[kept].size();
-      if (used > 0 && (used + size > max_bytes || bytes + size > parts[nth].max_bytes)) break;
-      used += size;
+      const bool fits_reply = call.placed_bytes + size <= call.round_bytes;
+      has_room &= fits_reply;
+      if (call.placed_bytes > 0 && (!fits_reply || bytes + size > call.request.parts[call.placed_parts].max_bytes))
+        break;
+      call.placed_bytes += size;
       bytes += size;
     }
+    call.lags |= kept < result.batches.size();
     if (kept < result.batches.size() && !result.aborted.empty()) {
       const Offset cut = kept == 0 ? Offset(0) : parse_batch_header(result.batches[kept])->base_offset;
       std::erase_if(result.aborted, [cut](const AbortedTransaction& one) { return one.first_offset >= cut; });
@@ -205,6 +238,7 @@ void FetchService::trim(const std::vector<FetchPart>& parts, std::size_t max_byt
     result.batches.resize(kept);
     result.bytes = bytes;
   }
+  return has_room;
 }
 
 void FetchService::drain() {
@@ -317,6 +351,12 @@ void FetchService::read_next(const std::shared_ptr<LocalRound>& round) {
     const std::size_t max_bytes = std::min(item.part.max_bytes, round->budget);
     if (item.part.offset == state.end_offset() || (max_bytes == 0 && round->got_bytes)) {
       round->answers.push_back({item.nth, std::move(result)});
+      continue;
+    }
+    const storage::PartitionLog* const log = local->partition->log.get();
+    if (!item.reads_segments && log != nullptr && item.part.offset >= state.start_offset() &&
+        item.part.offset < state.end_for(item.isolation) && log->segment_at(item.part.offset)) {
+      round->answers.push_back({.nth = item.nth, .result = std::move(result), .is_stored = true});
       continue;
     }
     round->answered = false;

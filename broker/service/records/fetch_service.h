@@ -7,6 +7,9 @@
 // Budgets apply in the order of the request. The first batch of the first non-empty part is always given.
 // A reply never has a filler (batch_filters.h).
 //
+// A shard can't know how much of the reply the others fill, so at first it gives only the records that are not spilled.
+// The call then asks for the stored parts that still fit, several at a time.
+//
 // Bounds: one watch per waiting call and shard, which is removed when the call ends. When a call waits for
 // more, it releases the batches that the round has read, and reads them again at its end. Owner: ShardServices.
 #pragma once
@@ -15,6 +18,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "broker/service/service_context.h"
@@ -53,6 +57,8 @@ class FetchService {
     std::optional<ShardId> only;  ///< the round asks only this shard, and keeps the empty results of the others
     std::vector<bool> watched_shards;
     std::vector<ShardId> shard_of_part;
+    std::set<std::size_t> stored;                    ///< the parts of this round whose segments are still to be read
+    std::size_t placed_parts = 0, placed_bytes = 0;  ///< the beginning of the reply, which is final
   };
   struct Item {
     std::size_t nth = 0;
@@ -60,11 +66,13 @@ class FetchService {
     PartitionId id;
     FetchPart part;
     Isolation isolation{};
+    bool reads_segments = false;
   };
   struct Answer {
     std::size_t nth = 0;
     FetchPartResult result;
-    bool has_more = false;  ///< the partition has records behind the result
+    bool has_more = false;   ///< the partition has records behind the result
+    bool is_stored = false;  ///< the item was not read, because its records are in a segment
   };
   /// On the owning shard: the call to wake when one of its partitions moves. It is woken once.
   struct Watch {
@@ -96,12 +104,14 @@ class FetchService {
   std::size_t largest_batch(const std::vector<FetchPart>& parts) const;
   void begin_round(CallId id, std::optional<ShardId> only = std::nullopt);
   void read_round(CallId id);
+  /// Asks for the next stored parts. Returns false if the reply has no room for them.
+  bool read_stored(CallId id, Call& call);
   void round_done(CallId id);
   void answer(CallId id);
   void take_answers(CallId id, std::vector<Answer> answers);
-  /// Cuts the results to the limits, in the order of the request. Each shard
-  /// has read in its own order. The first batch of the request is always kept.
-  static void trim(const std::vector<FetchPart>& parts, std::size_t max_bytes, std::vector<FetchPartResult>& results);
+  /// Cuts the results before part `end` to the limits, in the order of the request. The first batch of the request is
+  /// always kept. Returns false if the reply had no room for a batch.
+  static bool place_parts(Call& call, std::size_t end);
   void count(const Call& call);
   void woken(CallId id, ShardId by);
 
