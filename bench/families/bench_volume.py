@@ -34,7 +34,8 @@ def mib_per_s(volume: pathlib.Path, partitions: int, records: int, is_burst: boo
         servers.measured(server, directory, mib=JOURNAL_MIB, **load)
         if is_burst:
             await_rest(directory)
-        return servers.measured(server, directory, mib=JOURNAL_MIB // 2 if is_burst else 3 * JOURNAL_MIB, **load)["mb_per_s"] * 1e6 / 2**20
+        result = servers.measured(server, directory, mib=JOURNAL_MIB // 2 if is_burst else 3 * JOURNAL_MIB, **load)
+    return result["mb_per_s"] * 1e6 / 2**20
 
 
 def run(options: argparse.Namespace) -> Table:
