@@ -203,11 +203,6 @@ Result<void> Node::open_threads(bool new_directory) {
     units.push_back(thread->unit.get());
     peers.push_back(&thread->unit->services());
   }
-  const auto mailboxes_of = [](NodeThread& thread) {
-    std::vector<Mailbox*> mailboxes;
-    for (auto& mailbox : thread.outgoing) mailboxes.push_back(mailbox.get());
-    return mailboxes;
-  };
   on_thread(*threads_.long_requests, [&](NodeThread& thread) {
     thread.long_requests = std::make_unique<LongRequestUnit>(
         service_options(settings_, identity_, certificates_, access_), identity_.shards,
@@ -229,15 +224,15 @@ Result<void> Node::open_threads(bool new_directory) {
       thread.platform->add_console(threads_.long_requests->id, host_names(settings_),
                                    Pages(settings_.pages, settings_.http_console_dir));
     peers.push_back(&thread.platform->services());
-    thread.platform->connect(peers, mailboxes_of(thread));
+    thread.platform->connect(peers, thread.mail.mailboxes());
     thread.loop.set_turn_hook([&thread] { return thread.turn(); });
   });
   on_thread(*threads_.long_requests, [&](NodeThread& thread) {
-    thread.long_requests->connect(peers, mailboxes_of(thread), threads_.platform->id);
+    thread.long_requests->connect(peers, thread.mail.mailboxes(), threads_.platform->id);
     thread.loop.set_turn_hook([&thread] { return thread.turn(); });
   });
   return threads_.on_every_shard([&](NodeThread& thread) -> Result<void> {
-    thread.unit->connect(units, mailboxes_of(thread), threads_.long_requests->long_requests.get(),
+    thread.unit->connect(units, thread.mail.mailboxes(), threads_.long_requests->long_requests.get(),
                          threads_.platform->platform.get());
     return {};
   });

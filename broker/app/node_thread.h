@@ -13,7 +13,7 @@
 #include "broker/http/metrics_page.h"
 #include "broker/http/operator_server.h"
 #include "broker/peer/peer_port.h"
-#include "broker/shard/thread_mailbox.h"
+#include "broker/shard/thread_mail.h"
 #include "protocol/transport/net/event_loop.h"
 #include "protocol/transport/net/tls.h"
 
@@ -29,13 +29,12 @@ struct NodeThread {
   SeededRandom random{os_seed()};
   std::unique_ptr<storage::Disk> disk;
   std::unique_ptr<ShardUnit> unit;
-  std::unique_ptr<LongRequestUnit> long_requests;        ///< instead of `unit`, on the thread of long requests
-  std::unique_ptr<PlatformUnit> platform;                ///< instead of `unit`, on the platform's thread
-  std::vector<std::unique_ptr<ThreadMailbox>> outgoing;  ///< by receiver
-  std::vector<ThreadMailbox*> incoming;                  ///< by sender
-  std::unique_ptr<Listener> listener;                    ///< for Kafka's clients; on the platform's thread for HTTP
-  std::unique_ptr<PeerPort> peer_port;                   ///< on the first shard of a member
-  std::unique_ptr<SharedCa> shared_ca;                   ///< the same
+  std::unique_ptr<LongRequestUnit> long_requests;  ///< instead of `unit`, on the thread of long requests
+  std::unique_ptr<PlatformUnit> platform;          ///< instead of `unit`, on the platform's thread
+  ThreadMail mail{[this] { loop.wake(); }};
+  std::unique_ptr<Listener> listener;   ///< for Kafka's clients; on the platform's thread for HTTP
+  std::unique_ptr<PeerPort> peer_port;  ///< on the first shard of a member
+  std::unique_ptr<SharedCa> shared_ca;  ///< the same
   std::unique_ptr<Listener> native_listener;
   std::unique_ptr<Listener> dns_listener;  ///< with the next, on the platform's thread
   std::vector<std::unique_ptr<DatagramSocket>> dns_sockets;
@@ -45,7 +44,7 @@ struct NodeThread {
   std::thread thread;
 
   bool turn() {
-    const bool worked = turn_thread(loop, id, incoming, outgoing, unit ? &unit->shard() : nullptr, spin);
+    const bool worked = turn_thread(loop, mail, unit ? &unit->shard() : nullptr, spin);
     if (when_ready && unit && unit->ready()) std::exchange(when_ready, nullptr)();
     return worked;
   }

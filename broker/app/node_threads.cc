@@ -50,11 +50,10 @@ Result<void> NodeThreads::start(std::uint32_t shard_count, const EventLoopOption
   for (auto& thread : shards) all.push_back(thread.get());
   all.push_back(long_requests.get());
   all.push_back(platform.get());
-  for (NodeThread* from : all)
-    for (NodeThread* to : all) {
-      from->outgoing.push_back(std::make_unique<ThreadMailbox>([&loop = to->loop] { loop.wake(); }));
-      to->incoming.push_back(from->outgoing.back().get());
-    }
+  std::vector<ThreadMail*> mail;
+  mail.reserve(all.size());
+  for (NodeThread* thread : all) mail.push_back(&thread->mail);
+  ThreadMail::connect(mail);
   for (NodeThread* thread : all) {
     // Only shards ask for a certificate. At the other threads' ports, a browser would prompt its user.
     const auto asks = [thread] {

@@ -1,8 +1,11 @@
 #include "broker/shard/thread_mailbox.h"
 
+#include <utility>
+
 namespace sluice::broker {
 
-ThreadMailbox::ThreadMailbox(UniqueFunction<void()> wake_receiver) : wake_receiver_(std::move(wake_receiver)) {}
+ThreadMailbox::ThreadMailbox(UniqueFunction<void()> wake_receiver, UniqueFunction<void()> first_posted)
+    : wake_receiver_(std::move(wake_receiver)), first_posted_(std::move(first_posted)) {}
 
 ThreadMailbox::~ThreadMailbox() {
   ring_.consume_all([](Message* message) { delete message; });
@@ -12,7 +15,7 @@ ThreadMailbox::~ThreadMailbox() {
 void ThreadMailbox::post(Message message) {
   auto* const owned = new Message(std::move(message));
   if (!overflow_.empty() || !ring_.push(owned)) overflow_.push_back(owned);
-  posted_ = true;
+  if (!std::exchange(posted_, true) && first_posted_) first_posted_();
 }
 
 bool ThreadMailbox::deliver() {

@@ -1,6 +1,6 @@
 // The real mailbox between two shards' threads: a single-producer single-consumer ring, with the sender's overflow
 // behind it. Messages are handed over in batches: the sender collects in its turn and deliver() wakes the receiver
-// once. Owner: Node (broker/app); the sending side belongs to one thread, the receiving side to another (or the same).
+// once. Owner: ThreadMail; the sending side belongs to one thread, the receiving side to another (or the same).
 #pragma once
 
 #include <atomic>
@@ -15,7 +15,8 @@ namespace sluice::broker {
 class ThreadMailbox final : public Mailbox {
  public:
   /// `wake_receiver` is called from the sender's thread when the receiver may be asleep.
-  explicit ThreadMailbox(UniqueFunction<void()> wake_receiver);
+  /// `first_posted` says that the mailbox needs a deliver().
+  explicit ThreadMailbox(UniqueFunction<void()> wake_receiver, UniqueFunction<void()> first_posted = {});
   ~ThreadMailbox() override;
 
   // The sender.
@@ -34,7 +35,7 @@ class ThreadMailbox final : public Mailbox {
   std::deque<Message*> overflow_;
   bool posted_ = false;
   std::atomic<bool> woken_{false};
-  UniqueFunction<void()> wake_receiver_;
+  UniqueFunction<void()> wake_receiver_, first_posted_;
 };
 
 }  // namespace sluice::broker

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "broker/service/cluster/stored_formats.h"
+#include "broker/service/records/by_shard.h"
 #include "broker/service/records/condition_check.h"
 #include "broker/shard/shard.h"
 #include "storage/log/compaction/keyed_records.h"
@@ -77,7 +78,7 @@ void ProduceService::produce(ProduceRequest request, const CallerPtr& caller,
   call->transactional_id = request.transactional_id;
   call->transaction_version = request.transaction_version;
 
-  std::vector<std::vector<Item>> by_shard(context_.shard_count);
+  ByShard<Item> by_shard;
   std::vector<Answer> refused;
   for (std::size_t nth = 0; nth < request.parts.size(); ++nth) {
     ShardId shard;
@@ -88,22 +89,21 @@ void ProduceService::produce(ProduceRequest request, const CallerPtr& caller,
     }
     context_.clients.note(caller, item->append.partition.topic, Traffic::produce, item->append.batch.size(),
                           call->began);
-    by_shard[shard.value].push_back(std::move(*item));
+    by_shard[shard].push_back(std::move(*item));
   }
-  for (std::uint32_t shard = 0; shard < by_shard.size(); ++shard) {
-    if (by_shard[shard].empty()) continue;
-    call->under_way += by_shard[shard].size();
-    context_.post_to<ProduceService>(ShardId(shard), [items = std::move(by_shard[shard]), call, user,
-                                                      origin = context_.id](ProduceService& owner) mutable {
-      owner.append_local(std::move(items), *call, user.get(),
-                         [call, origin, &owner](std::vector<Answer> answers) mutable {
-                           owner.context_.post_to<ProduceService>(
-                               origin, [call, answers = std::move(answers)](ProduceService& asker) mutable {
-                                 call->under_way -= answers.size();
-                                 asker.take_answers(call, std::move(answers));
-                               });
-                         });
-    });
+  for (auto& [shard, share] : by_shard) {
+    call->under_way += share.size();
+    context_.post_to<ProduceService>(
+        shard, [items = std::move(share), call, user, origin = context_.id](ProduceService& owner) mutable {
+          owner.append_local(std::move(items), *call, user.get(),
+                             [call, origin, &owner](std::vector<Answer> answers) mutable {
+                               owner.context_.post_to<ProduceService>(
+                                   origin, [call, answers = std::move(answers)](ProduceService& asker) mutable {
+                                     call->under_way -= answers.size();
+                                     asker.take_answers(call, std::move(answers));
+                                   });
+                             });
+        });
   }
   if (!refused.empty() || request.parts.empty())
     context_.defer([this, call, refused = std::move(refused)]() mutable { take_answers(call, std::move(refused)); });
