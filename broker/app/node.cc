@@ -43,9 +43,8 @@ std::uint32_t usable_cores() {
 }
 
 /// Opens a disk with the engine of the settings. `auto` means io_uring if it is allowed, else a thread pool.
-Result<std::unique_ptr<storage::Disk>> open_disk(const std::string& engine, storage::MemoryWarmer& warmer) {
+Result<std::unique_ptr<storage::Disk>> open_disk(const std::string& engine, const storage::DiskOptions& options) {
   static std::once_flag warned;
-  const storage::DiskOptions options{.warmer = &warmer};
   if (engine == "threads") return storage::make_thread_disk(options);
   auto uring = storage::make_uring_disk(options);
   if (uring || engine == "uring") return uring;
@@ -137,9 +136,16 @@ void Node::fit_settings() {
   const OpenFiles wanted{settings_.kafka_max_connections, settings_.log_max_open_files};
   const std::uint64_t for_http = HealthChecks::kMostRunning + DnsServer::kMostConnections +
                                  (settings_.http_listen.empty() ? 0 : HttpServer::most_open(platform_http_settings()));
-  const std::uint64_t limit = raise_open_files(wanted.needed(shards) + for_http);
-  widen_descriptor_table(std::min(limit, wanted.needed(shards) + for_http));
-  http_descriptors_ = std::max(limit - std::min(limit, wanted.needed(shards)), kLeastHttpConnections);
+  const std::uint64_t to_serve = wanted.needed(shards) + for_http;
+  storage::ShrinkOptions shrinking;
+  const std::uint64_t limit = raise_open_files(to_serve + shrinking.most_files);
+  widen_descriptor_table(std::min(limit, to_serve));
+  constexpr std::uint64_t kLeastShrinking = 24;  // among the other files of OpenFiles::needed()
+  const std::uint64_t surplus = std::min<std::uint64_t>(limit - std::min(limit, to_serve), shrinking.most_files);
+  shrinking.most_files = std::max(surplus, kLeastShrinking);
+  shrinking.least_free_bytes += settings_.disk_min_free_bytes;
+  shrinker_.emplace(shrinking);
+  http_descriptors_ = std::max(limit - std::min(limit, wanted.needed(shards) + surplus), kLeastHttpConnections);
   if (limit < wanted.needed(shards)) {
     const OpenFiles fitted = fit_open_files(wanted, shards, limit);
     log_warn(

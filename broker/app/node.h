@@ -7,6 +7,7 @@
 #include <string>
 
 #include "broker/app/membership.h"
+#include "storage/io/file_shrinker.h"
 #include "storage/io/memory_warmer.h"
 
 namespace sluice::broker {
@@ -73,6 +74,7 @@ class Node {
   std::shared_ptr<NodeCertificates> certificates_;
   std::shared_ptr<NodeAccess> access_;
   storage::MemoryWarmer warmer_;
+  std::optional<storage::FileShrinker> shrinker_;
   NodeThreads threads_;
   NodeListeners listeners_{settings_, pause_, threads_};
   Membership membership_;

@@ -33,6 +33,7 @@
 
 namespace sluice::storage {
 
+class FileShrinker;
 class MemoryWarmer;
 
 using IoDone = UniqueFunction<void(Result<void>)>;
@@ -123,7 +124,7 @@ class Disk {
 
   // Asynchronous.
   virtual void sync_dir(const std::string& path, IoDone done) = 0;
-  /// Removes a file or an empty directory; not_found is success.
+  /// Removes a file or an empty directory; not_found is success. With a FileShrinker, the space may return later.
   virtual void remove(const std::string& path, IoDone done) = 0;
 
   /// Submits the operations that were queued since the last call, and
@@ -159,8 +160,9 @@ Result<void> replace_file(Disk& disk, const std::string& path, ByteSpan content)
 
 struct DiskOptions {
   unsigned queue_depth = 256;
-  unsigned threads = 4;            ///< the most that ThreadDisk uses; it starts them when there is work for them
-  MemoryWarmer* warmer = nullptr;  ///< outlives the disk
+  unsigned threads = 4;              ///< the most that ThreadDisk uses; it starts them when there is work for them
+  MemoryWarmer* warmer = nullptr;    ///< outlives the disk
+  FileShrinker* shrinker = nullptr;  ///< the same
 };
 /// A disk may be made on another thread than the one that will use it, and so may its files before its first
 /// poll() or wait(). Errors: unsupported, with the cause (for example "io_uring_setup: Operation not permitted").

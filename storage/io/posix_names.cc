@@ -15,6 +15,7 @@
 
 #include "protocol/base/check.h"
 #include "protocol/base/log.h"
+#include "storage/io/file_shrinker.h"
 
 namespace sluice::storage {
 namespace {
@@ -187,6 +188,10 @@ Result<void> PosixNames::make_dirs(const std::string& path) {
 Result<void> PosixNames::rename(const std::string& from, const std::string& to) {
   if (::rename(from.c_str(), to.c_str()) != 0) return fail(posix_error("rename " + from + " to " + to, errno));
   return {};
+}
+
+void PosixNames::remove(const std::string& path, IoDone done) {
+  remove_name(path, shrinker_ != nullptr ? shrinker_->hold(path, std::move(done)) : std::move(done));
 }
 
 Result<bool> PosixNames::exists(const std::string& path) {

@@ -54,19 +54,22 @@ class PosixFile : public File {
 
 class PosixNames : public Disk {
  public:
-  explicit PosixNames(MemoryWarmer* warmer) : warmer_(warmer) {}
+  explicit PosixNames(const DiskOptions& options) : warmer_(options.warmer), shrinker_(options.shrinker) {}
   Result<std::unique_ptr<File>> open(const std::string& path, OpenOptions options) final;
   Result<std::vector<DirEntry>> list(const std::string& path) final;
   Result<void> make_dirs(const std::string& path) final;
   Result<void> rename(const std::string& from, const std::string& to) final;
   Result<bool> exists(const std::string& path) final;
   Result<DiskSpace> space(const std::string& path) final;
+  void remove(const std::string& path, IoDone done) final;
   MemoryWarmer* warmer() const final { return warmer_; }
 
  private:
   virtual std::unique_ptr<File> make_file(int fd, const std::string& path, OpenOptions options) = 0;
+  virtual void remove_name(const std::string& path, IoDone done) = 0;
 
   MemoryWarmer* const warmer_;
+  FileShrinker* const shrinker_;
 };
 
 }  // namespace sluice::storage

@@ -139,7 +139,7 @@ class Pool {
 
 class ThreadDisk final : public PosixNames {
  public:
-  explicit ThreadDisk(const DiskOptions& options) : PosixNames(options.warmer), pool_(options.threads) {}
+  explicit ThreadDisk(const DiskOptions& options) : PosixNames(options), pool_(options.threads) {}
 
   // Ends the operations in flight without calling `done`.
   ~ThreadDisk() override {
@@ -160,7 +160,7 @@ class ThreadDisk final : public PosixNames {
   void sync_dir(const std::string& path, IoDone done) override {
     start_named(BlockingJob::Kind::sync_dir, path, std::move(done));
   }
-  void remove(const std::string& path, IoDone done) override {
+  void remove_name(const std::string& path, IoDone done) override {
     start_named(BlockingJob::Kind::remove, path, std::move(done));
   }
 

@@ -120,7 +120,7 @@ Result<void> outcome_of(const UringOperation& operation) {
 }  // namespace
 
 UringDisk::UringDisk(std::unique_ptr<Ring> ring, const DiskOptions& options)
-    : PosixNames(options.warmer), ring_(std::move(ring)), queue_depth_(options.queue_depth) {
+    : PosixNames(options), ring_(std::move(ring)), queue_depth_(options.queue_depth) {
   CHECK(queue_depth_ > 0);
 }
 
@@ -179,7 +179,7 @@ void UringDisk::sync_dir(const std::string& path, IoDone done) {
   ring_->wake();
 }
 
-void UringDisk::remove(const std::string& path, IoDone done) {
+void UringDisk::remove_name(const std::string& path, IoDone done) {
   UringOperation* operation = new_operation(Kind::remove);
   operation->path = path;
   operation->done = std::move(done);

@@ -47,7 +47,7 @@ class UringDisk final : public PosixNames {
   ~UringDisk() override;
 
   void sync_dir(const std::string& path, IoDone done) override;
-  void remove(const std::string& path, IoDone done) override;
+  void remove_name(const std::string& path, IoDone done) override;
   std::size_t poll() override;
   int wake_fd() const override { return ring_->wake_fd(); }
   void wait() override;
