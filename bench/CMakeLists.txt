@@ -2,6 +2,7 @@
 add_executable(bench_floor floor.cc)
 target_link_libraries(bench_floor PRIVATE PkgConfig::URING sluice_with_isal)
 add_executable(bench_sender sender.cc)
+target_link_libraries(bench_sender PRIVATE sluice_with_isal)
 
 function(sluice_bench name)
   sluice_program(${name} LEVEL fast ${ARGN})

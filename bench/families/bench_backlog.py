@@ -3,6 +3,7 @@
 import argparse
 import os
 import pathlib
+import subprocess
 
 import bench_java
 import bench_kafka
@@ -24,10 +25,23 @@ def write_and_read(server: bench_java.Server, directory: pathlib.Path) -> dict[s
     return {f"{reader} {key}": value for reader, read in reads.items() for key, value in read.items()}
 
 
+def read_from_floor() -> dict[str, float]:
+    with servers.Scratch() as directory:
+        files = [directory / str(nth) for nth in range(PARTITIONS)]
+        for file in files:
+            subprocess.run(["dd", "if=/dev/urandom", f"of={file}", "bs=1M", f"count={MIB // PARTITIONS + 1}", "oflag=direct", "status=none"], check=True)
+        floor = servers.Peer("bench_sender", 1, *files)
+        reads = {reader: consume(floor, sender=1, mib=MIB) for reader in ("first", "second")}
+        floor.stop()
+    return {f"{reader} {key}": value for reader, read in reads.items() for key, value in read.items()}
+
+
 def run(options: argparse.Namespace) -> Table:
     figures = peers.Figures("backlog")
     for _ in range(options.rounds):
         results = peers.measure(options, write_and_read, (peers.KAFKA, peers.BROKER))
+        if not options.against:
+            results[peers.FLOOR] = read_from_floor()
         for reader, rate_bound, cpu_bound in (("first", 1, 1.5), ("second", 1.1, None)):
             figures.add(f"the {reader} reader", "MB/s", rate_bound, results, f"{reader} mb_per_s")
             figures.add(f"the {reader} reader: CPU a GB", "s", cpu_bound, results, f"{reader} cpu_s_per_gb")

@@ -32,6 +32,9 @@ def run(options: argparse.Namespace) -> Table:
     for _ in range(options.rounds):
         for name, flags, rate_bound, cpu_bound in LOADS:
             results = peers.measure(options, functools.partial(produce, flags), (peers.KAFKA, peers.BROKER))
+            if not options.against:
+                with servers.Scratch() as directory:
+                    results[peers.FLOOR] = servers.measured_floor(directory, MIB, True, **servers.BULK | flags)
             figures.add(name, "MB/s", rate_bound, results, "mb_per_s")
             figures.add(f"{name}: CPU a GB", "s", cpu_bound, results, "cpu_s_per_gb")
         writes.add(None, (results[peers.BROKER]["disk_writes"] or math.nan) / results[peers.BROKER]["requests"])

@@ -8,7 +8,7 @@ import bench_java
 import bench_kafka
 from bench_figures import Figure
 
-KAFKA, SYNCING, BROKER = "Kafka", "Kafka that syncs", "broker"
+KAFKA, SYNCING, FLOOR, BROKER = "Kafka", "Kafka that syncs", "the floor", "broker"
 KINDS: dict[str, bench_java.Kind] = {KAFKA: bench_kafka.Kafka, SYNCING: bench_kafka.SyncingKafka, BROKER: bench_kafka.Sluice}
 HOW = f"Kafka {bench_kafka.VERSION} syncs nothing by default. '{SYNCING}' has log.flush.interval.messages=1. Servers and load share all cores."
 Results = dict[str, dict[str, float]]
@@ -32,7 +32,7 @@ class Figures:
     def add(self, name: str, unit: str, bound: float | None, results: Results, key: str) -> None:
         """The bound is for Kafka with its defaults."""
         is_rate = unit.endswith("/s")
-        for peer, title, its_bound in ((KAFKA, name, bound), (SYNCING, f"{name}, against {SYNCING}", None)):
+        for peer, title, its_bound in ((KAFKA, name, bound), *((other, f"{name}, against {other}", None) for other in (SYNCING, FLOOR))):
             if peer in results:
                 figure = Figure(self.family, title, unit, peer, its_bound, at_least=is_rate, digits=0 if is_rate else 2)
                 self.by_name.setdefault(title, figure).add(results[peer][key], results[BROKER][key])

@@ -124,11 +124,24 @@ def steady_p99_us(probe: Probe, seconds: float) -> float:
     return statistics.median(probe.p99_us(lambda: time.sleep(seconds)) for _ in range(3))
 
 
+def frees_space(node: Node) -> bool:
+    """A broker keeps a removed segment open while it returns its space."""
+    assert node.process
+    return any(os.path.realpath(file).endswith(".log (deleted)") for file in pathlib.Path(f"/proc/{node.process.pid}/fd").iterdir())
+
+
+def grow_and_free_space(nodes: list[Node]) -> None:
+    grow(nodes)
+    for node in nodes:
+        while frees_space(node):
+            time.sleep(LOOK_EVERY_S)
+
+
 def moves(options: argparse.Namespace) -> Pairs:
     with cluster(options, 3, spare=3) as nodes:
         prepare_growth(nodes, options.mib)
         probe = Probe(nodes[0])
-        return [(steady_p99_us(probe, options.seconds), probe.p99_us(lambda: grow(nodes)))]
+        return [(steady_p99_us(probe, options.seconds), probe.p99_us(lambda: grow_and_free_space(nodes)))]
 
 
 def scrub(options: argparse.Namespace) -> Pairs:

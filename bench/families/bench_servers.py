@@ -114,6 +114,15 @@ def measured(server, directory, **options):
     return result
 
 
+def measured_floor(directory: pathlib.Path, mib: int, on_new_blocks: bool, **options: object) -> dict[str, float]:
+    """The same for the floor. It overwrites a small file, as a journal does, or it fills a new one, as a log does."""
+    floor = Peer("bench_floor", directory / "floor", *((2 * mib, 0, "new") if on_new_blocks else (256,)))
+    try:
+        return measured(floor, directory, mib=mib, **options)
+    finally:
+        floor.stop()
+
+
 def percent(values):
     """The median of shares, as people read it."""
     known = [value for value in values if value is not None]

@@ -35,12 +35,16 @@ def cpu_s_per_gb(journal_mib: int, is_floor: bool) -> float:
 
 def run(options: argparse.Namespace) -> Table:
     tail = Figure("steady", f"p99 from producer to consumer at {MB_PER_S} MB/s", "us", "p50", 4, digits=0)
+    floor = Figure("steady", "p99 of the floor's acknowledgement at that rate", "us", "p50", None, digits=0)
     cpu = Figure("steady", f"CPU a GB with {IN_FLIGHT} in flight", "s", "floor", 1.3)
     for _ in range(options.rounds):
         times = paced()
         tail.add(times["p50_us"], times["p99_us"])
+        with servers.Scratch() as directory:
+            times = servers.measured_floor(directory, MIB // 4, False, mb_per_s=MB_PER_S, **servers.BULK | {"records": 16})
+        floor.add(times["p50_us"], times["p99_us"])
         cpu.add(cpu_s_per_gb(options.journal_mib, True), cpu_s_per_gb(options.journal_mib, False))
     return Table("steady", "producers that don't keep the disk busy", [
         f"For the p99, a broker with its defaults gets 16 KiB batches on {PARTITIONS} partitions, {servers.BULK['in_flight']} in flight. The peer is its p50.",
         "For the CPU, one shard on one core gets 64 KiB batches on one partition.",
-    ], [tail, cpu])
+    ], [tail, floor, cpu])
