@@ -186,8 +186,9 @@ Result<void> Node::open_threads(bool new_directory) {
   auto producers = make_producer_budget(settings_.max_producers);
   auto connections = std::make_shared<ConnectionLimit>(settings_.kafka_max_connections, certificates_);
   auto unspilled = std::make_shared<UnspilledTotal>();
+  auto written = std::make_shared<WrittenTotal>();
   auto made = threads_.on_every_shard([&](NodeThread& thread) -> Result<void> {
-    auto disk = open_disk(settings_.io_engine, warmer_);
+    auto disk = open_disk(settings_.io_engine, {.warmer = &warmer_, .shrinker = &*shrinker_});
     if (!disk) return fail(disk.error());
     thread.disk = std::move(*disk);
     if (thread.disk->wake_fd() >= 0)
@@ -196,7 +197,7 @@ Result<void> Node::open_threads(bool new_directory) {
         settings_, identity_, thread.id,
         UnitSeams{*thread.disk, thread.loop, thread.random, producers, [&loop = thread.loop] { loop.wake(); },
                   exit_at_once, give_back_memory, [&loop = thread.loop] { return loop.stats(); }, connections,
-                  unspilled, certificates_, access_, membership_.chores_for(thread)});
+                  unspilled, certificates_, access_, membership_.chores_for(thread), written});
     if (new_directory) return thread.unit->format();
     return {};
   });

@@ -55,7 +55,9 @@ ShardOptions shard_options(const Settings& settings, const NodeIdentity& identit
       .least_bytes = settings.log_run_bytes,
       .most_bytes = settings.log_run_most_bytes,
       .least_batch_bytes = settings.log_run_batch_bytes,
-      .least_stretch_bytes = std::min<std::size_t>(settings.log_run_stretch_bytes, settings.log_run_bytes)};
+      .least_stretch_bytes = std::min<std::size_t>(settings.log_run_stretch_bytes, settings.log_run_bytes),
+      .sure_stretch_bytes = settings.log_run_bytes / 8,
+      .shards = identity.shards};
   const MemoryPlan memory = memory_of(settings, identity);
   options.journal.buffer_bytes = memory.flush_buffer_bytes;
   options.max_tail_bytes = memory.tail_bytes;
@@ -84,6 +86,7 @@ ServiceOptions service_options(const Settings& settings, const NodeIdentity& ide
   options.access = std::move(access);
   options.initial_policy = {.login = identity.guarded, .tls = identity.guarded};
   options.max_producers = settings.max_producers;
+  options.read_ahead_from_bytes = settings.read_ahead_from_bytes;
   options.node = identity.node;
   options.cluster_id = identity.cluster_id;
   options.auto_create_topics = settings.topics_auto_create;
@@ -217,7 +220,10 @@ ShardSeams ShardUnit::shard_seams(UnitSeams& seams) {
           std::move(seams.fatal),
           std::move(seams.freed),
           [this] { tell_starved(); },
-          std::move(seams.unspilled)};
+          std::move(seams.unspilled),
+          {},
+          {},
+          std::move(seams.written)};
 }
 
 /// Replies to the clients of any shard may hold this shard's flush buffers.

@@ -52,6 +52,7 @@ struct UnitSeams {
   std::shared_ptr<NodeAccess> access = {};              ///< of the node; null: the shard makes its own
   /// Invites and joins. It calls back on this shard. Empty: they are not offered.
   std::function<void(ClusterChange, UniqueFunction<void(Result<ClusterChanged>)>)> change_process = {};
+  std::shared_ptr<WrittenTotal> written = std::make_shared<WrittenTotal>();  ///< of the node
 };
 
 /// The options of shards, services and listeners, taken from the settings.

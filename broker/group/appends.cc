@@ -78,7 +78,9 @@ bool Appends::submit_appends() {
   if (queue_.empty()) return false;
   const std::size_t size = queue_.choose(direct_.most_entry_bytes());
   if (!group_.log.takes(size)) return false;
-  const bool for_runs = direct_.is_busy() && direct_.suits(queue_.longest_stretch());
+  const Stretch stretch = direct_.is_busy() ? queue_.longest_stretch() : Stretch();
+  if (stretch.bytes > 0 && waits_for_more(stretch)) return false;
+  const bool for_runs = stretch.bytes > 0 && direct_.suits(stretch);
   if (for_runs && !direct_.has_room()) return false;
   auto reserved = reserve(size, for_runs);
   if (!reserved) {
@@ -109,8 +111,24 @@ bool Appends::submit_appends() {
   }
   entry.index = *index;
   entry.term = group_.log.term();
+  if (stretch.bytes > 0) {
+    entry.gathered_bytes = stretch.bytes;
+    gathered_ = stretch.partition;
+    gather_.submitted(stretch.bytes, group_.context.clock.steady());
+    gather_ends_.clear();
+  }
   pending_.push_back(std::move(entry));
   return true;
+}
+
+/// Only a partition that has the group to itself waits, so that nobody else is delayed.
+bool Appends::waits_for_more(const Stretch& stretch) {
+  if (stretch.partition != gathered_ || stretch.bytes != group_.queued_bytes || direct_.is_mixed() ||
+      !direct_.may_suit(stretch))
+    return false;
+  const auto wait = gather_.wait_of(stretch.bytes, group_.context.clock.steady());
+  if (wait) gather_ends_.set(*wait);
+  return wait.has_value();
 }
 
 /// An entry is built in its place in the journal, unless it has to wait for direct writes.
@@ -285,6 +303,7 @@ std::optional<PendingEntry> Appends::take_pending(LogIndex index) {
   if (pending_.empty() || pending_.front().index != index) return std::nullopt;
   PendingEntry entry = std::move(pending_.front());
   pending_.pop_front();
+  if (entry.gathered_bytes > 0) gather_.answered(entry.gathered_bytes, group_.context.clock.steady());
   return entry;
 }
 
@@ -306,6 +325,7 @@ void Appends::answer_pending(const Error& why) {
 }
 
 void Appends::lose(const Error& why, const Error& elsewhere) {
+  gather_ = {};
   for (PendingEntry& entry : std::exchange(pending_, {})) {
     for (PendingAppend& append : entry.appends) append.answer(fail(why));
     if (entry.command_done) entry.command_done(fail(why));

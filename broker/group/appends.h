@@ -13,6 +13,8 @@
 #include "broker/group/append_queue.h"
 #include "broker/group/refused_batches.h"
 #include "broker/group/replica_context.h"
+#include "broker/group/run_gather.h"
+#include "protocol/base/deadline.h"
 
 namespace sluice::broker {
 
@@ -35,6 +37,7 @@ struct PendingEntry {
   UniqueFunction<void(Result<std::uint64_t>)> command_done;
   TopicId grown_topic = {};  ///< of a command that brings TopicSettings::grown_to
   std::uint32_t grown_to = 0;
+  std::size_t gathered_bytes = 0;  ///< that RunGather knows of
 };
 
 class Appends {
@@ -71,6 +74,7 @@ class Appends {
     UniqueFunction<void(Result<std::uint64_t>)> done;
   };
   bool submit_command();
+  bool waits_for_more(const Stretch& stretch);
   Result<storage::Journal::Reservation> reserve(std::size_t size, bool for_runs);
   /// Checks what waited when its turn has come. nullopt: it was answered, or shares the outcome of an earlier one.
   /// `open`: the entry that is being built.
@@ -91,6 +95,9 @@ class Appends {
   GroupShared& group_;
   const DirectWrites& direct_;
   AppendQueue queue_;
+  RunGather gather_;
+  PartitionId gathered_;  ///< of the longest stretch of the last entry
+  Deadline gather_ends_{group_.context.clock, [this] { group_.context.wake(); }};
   RefusedBatches refused_batches_;
   std::deque<QueuedCommand> commands_;
   std::deque<PendingEntry> pending_;  ///< submitted, not applied, ascending index

@@ -14,6 +14,7 @@ namespace {
 constexpr Nanos kBusyWindow = std::chrono::milliseconds(20), kLongestBacklog = 8 * kBusyWindow;
 /// The spills of large batches delay small ones even at a low rate. So beside small batches, a large one counts for more.
 constexpr Nanos kLargeBatchTakes = kBusyWindow * 3 / 4, kMixedFor = std::chrono::milliseconds(200);
+constexpr std::uint32_t kMostSharers = 8;
 /// The waiting entries of a shard have up to so many of the largest writes.
 constexpr std::size_t kWritesAhead = 4;
 /// The truncation of a file blocks the shard for up to milliseconds. So a shard that serves producers waits longer
@@ -36,6 +37,8 @@ void DirectWrites::count_arrival(std::size_t bytes) {
   const SteadyTime now = context.clock.steady();
   if (std::exchange(context.has_new_small_batch, false)) context.mixed_until = now + kMixedFor;
   Nanos takes = kBusyWindow * static_cast<Nanos::rep>(bytes) / static_cast<Nanos::rep>(options.least_bytes);
+  // All shards have filled a congested disk, so it is their sum that counts.
+  if (context.journal.congestion().lasts()) takes *= std::min(options.shards, kMostSharers);
   if (now < context.mixed_until && takes >= kBusyWindow / 8) takes = std::max(takes, kLargeBatchTakes);
   context.backlog_ends = std::min(std::max(context.backlog_ends, now) + takes, now + kLongestBacklog);
 }
@@ -49,14 +52,27 @@ bool DirectWrites::is_busy() const {
          context.journal.options().buffer_bytes >= kLeastBuffers * options.most_bytes;
 }
 
+bool DirectWrites::is_mixed() const {
+  return group_.context.has_new_small_batch || group_.context.clock.steady() < group_.context.mixed_until;
+}
+
+/// A sync costs a quick disk more than the second write of a short stretch. But that write would delay small batches.
 bool DirectWrites::suits(const Stretch& stretch) const {
+  const ReplicaContext& context = group_.context;
+  return may_suit(stretch) && (stretch.bytes >= context.direct_writes.sure_stretch_bytes ||
+                               context.journal.congestion().lasts() || is_mixed() || is_writing(stretch.partition));
+}
+
+bool DirectWrites::is_writing(const PartitionId& id) const {
+  const auto writer = writers_.find(id);
+  return writer != writers_.end() && writer->second.busy;
+}
+
+bool DirectWrites::may_suit(const Stretch& stretch) const {
   const DirectWriteOptions& options = group_.context.direct_writes;
   if (stretch.bytes < options.least_batch_bytes * stretch.batches) return false;
-  if (stretch.bytes < options.least_stretch_bytes) {
-    // The partition's next write takes it along.
-    const auto writer = writers_.find(stretch.partition);
-    if (writer == writers_.end() || !writer->second.busy) return false;
-  }
+  // The next write of a partition that is writing takes any stretch along.
+  if (stretch.bytes < options.least_stretch_bytes && !is_writing(stretch.partition)) return false;
   // Coordinators and spools need the content of their batches in a replay. A share has no room for space ahead of runs.
   const Partition* const partition = group_.find(stretch.partition);
   return partition != nullptr && partition->log && !partition->latest && !is_spool(stretch.partition) &&

@@ -42,7 +42,11 @@ class DirectWrites {
   void count_arrival(std::size_t bytes);
   /// Whether the disk's work matters more than the time of a single record, which is shorter through the journal.
   bool is_busy() const;
+  /// Whether small batches arrive between the large ones.
+  bool is_mixed() const;
   bool suits(const Stretch& stretch) const;
+  /// Whether it suits now, or will when it has grown.
+  bool may_suit(const Stretch& stretch) const;
   /// Whether another entry may wait for runs.
   bool has_room() const;
   /// The size of the leader's next entry at most.
@@ -101,6 +105,7 @@ class DirectWrites {
   };
 
   storage::PartitionLog* log_of(const PartitionId& id) const;
+  bool is_writing(const PartitionId& id) const;
   void written(const PartitionId& id, const Result<void>& result);
   void forget_expected(LogIndex from);
 

@@ -69,6 +69,10 @@ struct Partition {
   std::int64_t newest_ms() const;
   // As the functions of PartitionLog. All that a log in memory has may be seen: it needs no limit.
   void read(Offset offset, std::size_t max_bytes, Offset limit, UniqueFunction<void(Result<storage::LogRead>)> done);
+  /// Whether a reader at this offset gets records that are spilled.
+  bool is_stored(Offset offset, Isolation isolation) const {
+    return log && offset >= state.start_offset() && offset < state.end_for(isolation) && log->segment_at(offset);
+  }
   void find_time(std::int64_t timestamp_ms, Offset from, Offset limit,
                  UniqueFunction<void(Result<std::optional<SharedBytes>>)> done);
   void find_max_time(Offset limit, UniqueFunction<void(Result<std::vector<SharedBytes>>)> done);

@@ -41,6 +41,8 @@ struct DirectWriteOptions {
   std::size_t most_bytes = (2U << 20) - 2 * storage::kDiskBlock;  ///< of one write, but for one larger batch
   std::size_t least_batch_bytes = 4096;         ///< on average: the journal keeps every batch's header
   std::size_t least_stretch_bytes = 32U << 10;  ///< of a partition in one entry: each partition costs a sync
+  std::size_t sure_stretch_bytes = 0;           ///< a shorter stretch is worth its sync only on a congested disk
+  std::uint32_t shards = 1;                     ///< that share the disk
 };
 
 /// The Replica shares these objects with its shard. They outlive the Replica.

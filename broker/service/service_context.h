@@ -109,6 +109,7 @@ struct ServiceOptions {
   std::size_t max_servings = 10'000;                ///< subjects of a shard's connections; each connection counts
   std::size_t max_requests_under_way = 100'000;     ///< requests of a shard's connections to other clients
   std::size_t max_request_bytes_under_way = 16U << 20;  ///< of these requests; one alone may be larger
+  std::size_t read_ahead_from_bytes = 0;                ///< of a fetch's reply
   std::string data_directory;
   std::vector<NodeSetting> node_settings;  ///< for descriptions
   GroupOptions consumer_groups = {};

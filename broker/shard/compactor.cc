@@ -13,8 +13,7 @@ namespace {
 
 using storage::Progress;
 
-constexpr Nanos kCompactionSlice = std::chrono::microseconds(200);
-constexpr int kMostStepsASlice = 2048;  // the clock of a simulator stands still
+constexpr int kMostStepsASlice = 2048;  // most slices end earlier, with the next read or write
 /// Of one group. It bounds the time of a look, and the number of logs that are spilled for a roll.
 constexpr std::size_t kMostPartitionsALook = 128;
 /// Between two slices, while the journal writes and while it can't keep up. Without any slice the disk would fill.
@@ -138,7 +137,7 @@ bool Compactor::step() {
     end_pass(target);
     return true;
   }
-  if (yields_to_journal()) return false;
+  if (yields_to_journal() || rests()) return false;
   // A queue may have come to need records since the pass began.
   if (target.free_below() < std::min(pass_->plan().stable_end, target.partition->log->sealed_end())) {
     end_pass(target);
@@ -169,6 +168,13 @@ bool Compactor::yields_to_journal() const {
          (journal.flushes_waiting() > 0 ? kRestBesideBacklog : kRestBesideWrites);
 }
 
+bool Compactor::rests() {
+  if (space_.scarce()) return false;
+  const Nanos rest = pace_.rest(storage::log_stats(*context_.files).segment_bytes, written_, context_.clock.steady());
+  if (rest > Nanos(0)) rest_ends_.set(rest);
+  return rest > Nanos(0);
+}
+
 void Compactor::begin_pass(const Key& key) {
   const Target target = find(key);
   const auto schedule = schedules_.find(key);
@@ -185,13 +191,12 @@ void Compactor::begin_pass(const Key& key) {
 }
 
 Result<Progress> Compactor::run_slice() {
-  const SteadyTime end = context_.clock.steady() + kCompactionSlice;
   const std::int64_t wall_ms = context_.time.now(context_.clock).count();
   for (int steps = 1;; ++steps) {
     Result<Progress> progress = pass_->step(wall_ms);
     if (progress != Progress::worked) return progress;
     last_slice_ = context_.clock.steady();
-    if (last_slice_ >= end || steps == kMostStepsASlice) return progress;
+    if (steps == kMostStepsASlice) return progress;
   }
 }
 

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "broker/group/replica.h"
+#include "broker/shard/compaction_pace.h"
 #include "broker/shard/compaction_schedule.h"
 #include "broker/shard/shard_report.h"
 #include "broker/shard/space_guard.h"
@@ -21,8 +22,8 @@ namespace sluice::broker {
 class Compactor {
  public:
   Compactor(const std::vector<std::unique_ptr<Replica>>& replicas, ReplicaContext& context, const SpaceGuard& space,
-            const storage::CompactionOptions& options)
-      : replicas_(replicas), context_(context), space_(space), options_(options) {}
+            const WrittenTotal& written, const storage::CompactionOptions& options)
+      : replicas_(replicas), context_(context), space_(space), written_(written), options_(options) {}
 
   /// Once a second: rolls logs, and finds the passes that are due. Only a trusted clock purges.
   /// The partitions of a large group take turns, so that the cost of a look has a limit.
@@ -56,6 +57,7 @@ class Compactor {
   void look_at_next_partitions(Replica& replica);
   void look_at(const Key& key, const Target& target);
   bool yields_to_journal() const;
+  bool rests();
   void begin_pass(const Key& key);
   Result<storage::Progress> run_slice();
   void pass_failed(const Target& target, const Error& why);
@@ -64,6 +66,7 @@ class Compactor {
   const std::vector<std::unique_ptr<Replica>>& replicas_;
   ReplicaContext& context_;
   const SpaceGuard& space_;
+  const WrittenTotal& written_;
   const storage::CompactionOptions options_;
   std::map<Key, CompactionSchedule> schedules_;
   std::vector<Key> due_;              ///< the last one is next
@@ -71,6 +74,8 @@ class Compactor {
   std::map<RaftGroupId, PartitionId> looks_from_;
   std::unique_ptr<storage::CompactionPass> pass_;
   Key passing_;
+  CompactionPace pace_;
+  Deadline rest_ends_{context_.clock, [this] { context_.wake(); }};
   SteadyTime pass_began_{0}, last_slice_{0};
   std::map<RaftGroupId, SteadyTime> purges_again_at_;
   bool clock_trusted_ = false;

@@ -82,7 +82,7 @@ Shard::Shard(ShardOptions options, ShardSeams seams)
               .reserve_bytes = options_.reserve_bytes,
               .journal_bytes = options_.journal.capacity_bytes * options_.shards},
              std::move(seams_.unspilled)),
-      compactor_(std::make_unique<Compactor>(replicas_, context_, space_, options_.compaction)),
+      compactor_(std::make_unique<Compactor>(replicas_, context_, space_, *seams_.written, options_.compaction)),
       healer_(std::make_unique<Healer>(DamageSite{replicas_, context_, space_, seams_.ask},
                                        fmt::format("{}/shard-{}/scrub", options_.data_directory, options_.id.value),
                                        options_.scrub_period)),

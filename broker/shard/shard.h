@@ -23,6 +23,7 @@
 #include "broker/group/apply_observer.h"
 #include "broker/group/replica.h"
 #include "broker/shard/append_pace.h"
+#include "broker/shard/compaction_pace.h"
 #include "broker/shard/copier.h"
 #include "broker/shard/disk_probe.h"
 #include "broker/shard/peer_host.h"
@@ -58,6 +59,7 @@ struct ShardSeams {
   std::shared_ptr<UnspilledTotal> unspilled = {};  ///< of the node; none: of this shard alone
   UniqueFunction<void(RaftGroupId, RaftMessage)> send = {};  ///< to other nodes, see ReplicaContext; may be empty
   AskForCopy ask = {};                                       ///< may be empty if `send` is
+  std::shared_ptr<WrittenTotal> written = std::make_shared<WrittenTotal>();  ///< of the node
 };
 
 class Shard final : public storage::JournalObserver, public PeerHost {
@@ -112,6 +114,8 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   bool turn();
 
   ShardId id() const { return options_.id; }
+  /// The memory for records that are read before a fetch asks for them.
+  std::size_t read_ahead_bytes() const { return options_.max_tail_bytes / 4; }
   /// The pointer is valid until the next turn, which may close the replica or open it again.
   Replica* replica(RaftGroupId group);
   const std::vector<std::unique_ptr<Replica>>& replicas() const { return replicas_; }
@@ -225,6 +229,7 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   SteadyTime starved_told_{0};
   SteadyTime pressure_checked_{0};
   SteadyTime space_checked_{0};
+  std::uint64_t counted_writes_ = 0;  ///< this shard's part of ShardSeams::written
   SteadyTime retention_due_{0};
   ClockWatch clocks_{options_.clocks_agree_for};
   SyncWatch syncs_;

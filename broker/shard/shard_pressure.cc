@@ -38,7 +38,8 @@ bool Shard::bound_spills(bool behind) {
   const bool hurried = behind || append_room_ * 3 <= journal_->capacity_bytes();
   // A client in lockstep waits for each write of a spill, whatever its size. So few large writes delay it less often.
   const bool yields = context_.journal_is_shared() && !journal_->lockstep().holds();
-  storage::bound_spills(*context_.files, yields ? spill_bound(journal_bytes, hurried) : kMostSpilledAtOnce);
+  const bool in_bulk = hurried || journal_->congestion().holds();  // a rented disk counts its operations
+  storage::bound_spills(*context_.files, yields ? spill_bound(journal_bytes, in_bulk) : kMostSpilledAtOnce);
   return yields && !hurried && !draining_;
 }
 
@@ -110,6 +111,8 @@ void Shard::relieve_pressure() {
   if (now - space_checked_ >= kPressureEvery) {  // a fast producer fills in a second what is to be kept free
     space_checked_ = now;
     check_space(unspilled);
+    const std::uint64_t written = journal_->stats().bytes + storage::log_stats(*context_.files).run_bytes;
+    *seams_.written += written - std::exchange(counted_writes_, written);
   }
   // While the journal is nearly full one checkpoint follows the other: when appends wait, nothing else may bring a
   // turn.

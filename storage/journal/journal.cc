@@ -81,6 +81,7 @@ Result<void> Journal::recover(JournalVisitor& visitor, std::span<const JournalPr
 Result<void> Journal::start(std::span<const JournalVote> votes) { return impl_->start(votes); }
 Result<Journal::Reservation> Journal::reserve(std::size_t size) { return impl_->writer_.reserve(size); }
 const Lockstep& Journal::lockstep() const { return impl_->writer_.lockstep(); }
+const Congestion& Journal::congestion() const { return impl_->writer_.congestion(); }
 Result<Journal::Reservation> Journal::borrow(std::size_t size) { return impl_->writer_.borrow(size); }
 Result<Journal::Appended> Journal::append_entry(const JournalEntry& entry, const SharedBytes& payload,
                                                 ReservationId reserved) {

@@ -33,6 +33,7 @@
 #include "protocol/base/ids.h"
 #include "protocol/base/random.h"
 #include "storage/io/disk.h"
+#include "storage/journal/congestion.h"
 #include "storage/journal/lockstep.h"
 
 namespace sluice::storage {
@@ -196,6 +197,7 @@ class Journal {
   /// Roughly the size of the largest recent write. It shrinks by an eighth with each smaller write.
   std::size_t recent_flush_bytes() const;
   const Lockstep& lockstep() const;
+  const Congestion& congestion() const;
   /// Call this when everything is durable and no more is coming soon. It writes one marker flush, whose
   /// `synced_through` says that all before it is durable. Without the marker, a rotten last flush looks
   /// like a torn one. Does nothing if some record is not durable yet, or if the last flush is a marker.

@@ -186,6 +186,8 @@ void JournalWriter::pump() {
   while (!broken_ && in_flight_.size() < options_.flushes_in_flight) {
     if (sealed_.empty()) {
       if (!filling_ || filling_->records == 0 || !filling_->file->ready) return;
+      // A second write would only wait in the disk's queue, and here it can still grow.
+      if (!in_flight_.empty() && congestion_.holds() && filling_->used > kJournalBlock) return;
       seal();
     }
     const FlushPtr flush = sealed_.front();
@@ -341,6 +343,7 @@ void JournalWriter::completed(const FlushPtr& flush) {
   stats_.bytes += span_of(*flush);
   if (clock_ != nullptr) {
     stats_.write_ns.record(static_cast<std::uint64_t>((clock_->steady() - flush->started).count()));
+    congestion_.wrote(clock_->steady() - flush->started);
     lockstep_.ended(clock_->steady());
   }
   std::uint64_t reported = 0;

@@ -46,6 +46,7 @@ class JournalWriter {
   std::size_t flushes_waiting() const { return sealed_.size(); }
   std::size_t recent_flush_bytes() const { return recent_flush_bytes_; }
   const Lockstep& lockstep() const { return lockstep_; }
+  const Congestion& congestion() const { return congestion_; }
   /// A prepared file became ready, or its preparation failed for good.
   void file_ready() { pump(); }
   void file_failed(const Error& error) { failed(error); }
@@ -129,6 +130,7 @@ class JournalWriter {
   const Clock* const clock_;  ///< may be nullptr
   JournalStats stats_;
   Lockstep lockstep_;
+  Congestion congestion_;
   std::weak_ptr<void> life_;
   FlushBuffers buffers_;
   std::shared_ptr<const AlignedBuffer> zeros_;  ///< for preallocate(), made when it is first needed

@@ -55,6 +55,8 @@ void bound_spills(FilePool& pool, std::size_t bytes);
 void let_go(FilePool& pool);
 /// The memory that a batch in memory needs besides its bytes, until it is spilled.
 inline constexpr std::size_t kTailBatchBytes = 88;
+/// A read of a segment brings no more than this, unless one batch is larger.
+inline constexpr std::size_t kMostReadBytes = 1U << 20;
 
 /// Statistics of a shard's logs: counters since their pool was made, and current sizes.
 struct LogStats {

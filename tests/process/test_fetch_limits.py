@@ -1,11 +1,13 @@
 """The size limits of one Fetch, with hand-written requests: max_bytes
 of the reply, and partition_max_bytes of a partition (KIP-74)."""
+import os
 import re
+import socket
 import urllib.request
 
 import clients
 import wire
-from broker import BrokerTest
+from broker import BrokerTest, wait_until
 
 
 class FetchLimits(BrokerTest):
@@ -74,6 +76,39 @@ class StoredFetchLimits(FetchLimits):
             read = re.findall(r"^sluice_segment_read_bytes_total\S* (\S+)$", page.read().decode(), re.MULTILINE)
         self.assertEqual(sum(map(float, read)), 8 * len(batch))
         self.assertEqual(self.fetch(wide, max_bytes=50 << 20, partition_bytes=1 << 20), [2 * len(batch)] * 40)
+
+    def test_a_reader_that_lags_gets_each_batch_once_and_segments_are_read_ahead_of_it(self):
+        def read_batches():
+            with urllib.request.urlopen(f"http://{self.node.metrics_address}/metrics", timeout=20) as page:
+                return sum(map(float, re.findall(r"^sluice_segment_read_bytes_total\S* (\S+)$", page.read().decode(), re.MULTILINE))) // size
+        clients.create_topic(self.node, "wide", partitions=3)
+        batches = [wire.record_batch([os.urandom(300_000)]) for _ in range(12)]
+        size = len(batches[0])
+        for nth, batch in enumerate(batches):
+            self.client.send(wire.produce_v3("wide", nth % 3, batch))
+            self.assertEqual(wire.produced(self.client.reply()[1])[0], 0)
+        self.store()
+        for nth, batch in enumerate(batches):
+            places = [("wide", later % 3, later // 3) for later in range(nth, nth + 3)]
+            self.client.send(wire.fetch(0, -1, places, max_bytes=size, partition_bytes=size))
+            records = b"".join(outcome.records for outcome in wire.fetched(self.client.reply()[1], 11).partitions.values())
+            self.assertTrue(records[16:] == batch[16:], f"batch {nth} differs")  # the broker sets the offset and the epoch
+            if nth == 0:
+                wait_until(lambda: read_batches() == 2, "the next batch is read")
+
+    def test_damage_to_a_segment_does_not_reach_a_reply_that_is_on_its_way(self):
+        clients.create_topic(self.node, "long")
+        batch = wire.record_batch([os.urandom(500_000)])
+        for _ in range(3):
+            self.client.send(wire.produce_v3("long", 0, batch))
+            self.assertEqual(wire.produced(self.client.reply()[1])[0], 0)
+        self.store()
+        self.client.send(wire.fetch(0, -1, [("long", 0, 0)], max_bytes=len(batch)))
+        self.client.socket.recv(1, socket.MSG_PEEK)
+        with max(self.node.directory.rglob("0*.log"), key=os.path.getsize).open("r+b") as segment:
+            segment.write(bytes(len(batch)))
+        outcome, = wire.fetched(self.client.reply()[1], 11).partitions.values()
+        self.assertTrue(outcome.records[16:] == batch[16:])
 
     def test_the_order_of_the_request_decides_between_stored_and_new_records(self):
         clients.produce(self.node, "large", ["x" * 1000], partition=1)

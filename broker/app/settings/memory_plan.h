@@ -9,7 +9,7 @@
 //           request that is larger than what the others leave.
 //     1/8   memory topics. Beyond it the oldest records of all of them are deleted.
 //     1/8   replies that clients have not taken
-//     1/16  reading and writing segments
+//     1/16  reading and writing segments. Half of it is for reading ahead.
 #pragma once
 
 #include <cstdint>

@@ -109,6 +109,8 @@ struct Settings {
   std::size_t log_run_most_bytes = (2U << 20) - 8192;
   std::uint64_t log_run_backlog_bytes = 8ULL << 20;
   std::size_t log_run_stretch_bytes = 32U << 10;
+  /// A smaller reply is probably a look at a few records, so nothing is read ahead. Only simulators lower it.
+  std::size_t read_ahead_from_bytes = 256U << 10;
   std::uint64_t disk_min_free_bytes = 64ULL << 20;
   std::uint64_t disk_reserve_bytes = 16ULL << 20;  ///< per shard
   double disk_scrub_days = 14;

@@ -5,6 +5,8 @@
 
 #include "broker/group/replica.h"
 #include "broker/service/records/batch_filters.h"
+#include "broker/service/records/by_shard.h"
+#include "broker/service/records/read_ahead.h"
 
 namespace sluice::broker {
 namespace {
@@ -14,6 +16,8 @@ constexpr std::size_t kReadATurn = 256;
 constexpr std::size_t kUnevenParts = 4;
 constexpr std::size_t kMostStoredReads = 16;
 }  // namespace
+
+FetchService::FetchService(ServiceContext& context) : context_(context) { context.offer(*this); }
 
 FetchService::~FetchService() {
   for (auto& [id, call] : calls_)
@@ -28,7 +32,6 @@ void FetchService::fetch(const CallerPtr& caller, FetchRequest request,
   call->request = std::move(request);
   call->done = std::move(done);
   call->deadline = context_.clock.steady() + call->request.max_wait;
-  call->watched_shards.resize(context_.shard_count);
   call->shard_of_part.resize(call->request.parts.size());
   if (call->request.budget) call->first_batch = largest_batch(call->request.parts);
   calls_[id] = call;
@@ -67,7 +70,7 @@ void FetchService::begin_round(CallId id, std::optional<ShardId> only) {
 void FetchService::read_round(CallId id) {
   Call& call = *calls_.find(id)->second;
   call.round_began = context_.clock.steady();
-  std::vector<std::vector<Item>> by_shard(context_.shard_count);
+  ByShard<Item> by_shard;
   bool failed = false;
   for (std::size_t nth = 0; nth < call.request.parts.size(); ++nth) {
     if (call.only && call.only != call.shard_of_part[nth]) continue;
@@ -75,7 +78,7 @@ void FetchService::read_round(CallId id) {
     auto route = context_.route(part.topic, part.partition);
     if (route) {
       call.shard_of_part[nth] = route->shard;
-      std::vector<Item>& items = by_shard[route->shard.value];
+      std::vector<Item>& items = by_shard[route->shard];
       if (items.empty()) items.reserve(call.request.parts.size() / context_.shard_count + kUnevenParts);
       items.push_back({nth, route->group, route->id, part, call.request.isolation, call.request.parts.size() == 1});
     } else {
@@ -85,19 +88,18 @@ void FetchService::read_round(CallId id) {
   }
   const bool watch =
       !failed && !call.only && call.request.max_wait.count() > 0 && context_.clock.steady() < call.deadline;
-  call.shards_reading = 0;
-  for (const auto& items : by_shard) call.shards_reading += items.empty() ? 0 : 1;
+  call.shards_reading = by_shard.size();
   if (call.shards_reading == 0) {
     context_.defer([this, id] { round_done(id); });
     return;
   }
-  for (std::uint32_t shard = 0; shard < by_shard.size(); ++shard) {
-    if (by_shard[shard].empty()) continue;
-    if (watch) call.watched_shards[shard] = true;
-    context_.post_to<FetchService>(ShardId(shard), [items = std::move(by_shard[shard]), origin = context_.id, id,
-                                                    max_bytes = call.round_bytes, watch](FetchService& owner) mutable {
-      owner.read_local(origin, id, std::move(items), max_bytes, watch);
-    });
+  for (auto& [shard, share] : by_shard) {
+    if (const auto at = std::ranges::lower_bound(call.watched_shards, shard);
+        watch && (at == call.watched_shards.end() || *at != shard))
+      call.watched_shards.insert(at, shard);
+    context_.post_to<FetchService>(
+        shard, [items = std::move(share), origin = context_.id, id, max_bytes = call.round_bytes, watch](
+                   FetchService& owner) mutable { owner.read_local(origin, id, std::move(items), max_bytes, watch); });
   }
 }
 
@@ -192,16 +194,42 @@ void FetchService::answer(CallId id) {
   const std::shared_ptr<Call> call = found->second;
   calls_.erase(found);
   if (call->timer != 0) context_.clock.cancel(call->timer);
-  for (std::uint32_t shard = 0; shard < context_.shard_count; ++shard) {
-    if (!call->watched_shards[shard]) continue;
-    if (shard == context_.id.value)
+  for (const ShardId shard : call->watched_shards) {
+    if (shard == context_.id)
       remove_watch(context_.id, id);
     else
       context_.post_to<FetchService>(
-          ShardId(shard), [origin = context_.id, id](FetchService& owner) { owner.remove_watch(origin, id); });
+          shard, [origin = context_.id, id](FetchService& owner) { owner.remove_watch(origin, id); });
   }
   count(*call);
+  if (call->lags && call->request.budget && call->placed_bytes >= context_.options.read_ahead_from_bytes)
+    ask_ahead(*call);
   call->done(std::move(call->results));
+}
+
+/// Most clients and sessions put the parts that have got nothing first in their next fetch.
+void FetchService::ask_ahead(const Call& call) {
+  std::size_t room = call.round_bytes, reads = 0;
+  for (const bool was_served : {false, true})
+    for (std::size_t nth = 0; nth < call.results.size() && room > 0 && reads < kMostStoredReads; ++nth) {
+      if (was_served ? call.results[nth].bytes == 0 : !call.stored.contains(nth)) continue;
+      const FetchPart& part = call.request.parts[nth];
+      const auto route = context_.route(part.topic, part.partition);
+      if (!route) continue;
+      const ReadAhead::Place place{route->id, offset_behind(call.results[nth].batches, part.offset),
+                                   call.request.isolation, std::min(part.max_bytes, call.round_bytes)};
+      room -= std::min({room, place.max_bytes, storage::kMostReadBytes});
+      ++reads;
+      context_.post_to<FetchService>(route->shard, [group = route->group, place](FetchService& owner) {
+        if (const auto local = local_partition(*owner.context_.shard, group, place.partition))
+          owner.ahead().begin(*local->replica, place);
+      });
+    }
+}
+
+ReadAhead& FetchService::ahead() {
+  if (!ahead_) ahead_ = std::make_unique<ReadAhead>(context_.clock, context_.shard->read_ahead_bytes());
+  return *ahead_;
 }
 
 void FetchService::count(const Call& call) {
@@ -353,21 +381,17 @@ void FetchService::read_next(const std::shared_ptr<LocalRound>& round) {
       round->answers.push_back({item.nth, std::move(result)});
       continue;
     }
-    const storage::PartitionLog* const log = local->partition->log.get();
-    if (!item.reads_segments && log != nullptr && item.part.offset >= state.start_offset() &&
-        item.part.offset < state.end_for(item.isolation) && log->segment_at(item.part.offset)) {
+    if (!item.reads_segments && local->partition->is_stored(item.part.offset, item.isolation)) {
       round->answers.push_back({.nth = item.nth, .result = std::move(result), .is_stored = true});
       continue;
     }
     round->answered = false;
-    local->replica->read_applied(
-        item.id, item.part.offset, max_bytes,
-        [round, max_bytes, result = std::move(result)](Result<ReadResult> read) mutable {
-          round->take(std::move(read), max_bytes, std::move(result));
-          round->answered = true;
-          if (!round->reading) read_next(round);
-        },
-        item.isolation);
+    round->owner.ahead().read(*local->replica, {item.id, item.part.offset, item.isolation, max_bytes},
+                              [round, max_bytes, result = std::move(result)](Result<ReadResult> read) mutable {
+                                round->take(std::move(read), max_bytes, std::move(result));
+                                round->answered = true;
+                                if (!round->reading) read_next(round);
+                              });
     if (!round->answered) {
       round->reading = false;  // the callback continues the round
       return;

@@ -8,7 +8,7 @@
 // A reply never has a filler (batch_filters.h).
 //
 // A shard can't know how much of the reply the others fill, so at first it gives only the records that are not spilled.
-// The call then asks for the stored parts that still fit, several at a time.
+// The call then asks for the stored parts that still fit, several at a time. If more remain, it lets their shards read ahead.
 //
 // Bounds: one watch per waiting call and shard, which is removed when the call ends. When a call waits for
 // more, it releases the batches that the round has read, and reads them again at its end. Owner: ShardServices.
@@ -25,11 +25,13 @@
 
 namespace sluice::broker {
 
+class ReadAhead;
+
 class FetchService {
  public:
   static constexpr ServiceName kName = ServiceName::fetch;
 
-  explicit FetchService(ServiceContext& context) : context_(context) { context.offer(*this); }
+  explicit FetchService(ServiceContext& context);
   ~FetchService();
 
   void fetch(const CallerPtr& caller, FetchRequest request, UniqueFunction<void(std::vector<FetchPartResult>)> done);
@@ -54,8 +56,8 @@ class FetchService {
     bool moved = false;           ///< a partition moved while a round was under way
     bool waits = false;           ///< every shard has answered the last round, and keeps a watch
     bool lags = false;  ///< a partition has more than its part of the reply, so a wait would only slow the reader
-    std::optional<ShardId> only;  ///< the round asks only this shard, and keeps the empty results of the others
-    std::vector<bool> watched_shards;
+    std::optional<ShardId> only;          ///< the round asks only this shard, and keeps the empty results of the others
+    std::vector<ShardId> watched_shards;  ///< ascending
     std::vector<ShardId> shard_of_part;
     std::set<std::size_t> stored;                    ///< the parts of this round whose segments are still to be read
     std::size_t placed_parts = 0, placed_bytes = 0;  ///< the beginning of the reply, which is final
@@ -112,6 +114,7 @@ class FetchService {
   /// Cuts the results before part `end` to the limits, in the order of the request. The first batch of the request is
   /// always kept. Returns false if the reply had no room for a batch.
   static bool place_parts(Call& call, std::size_t end);
+  void ask_ahead(const Call& call);
   void count(const Call& call);
   void woken(CallId id, ShardId by);
 
@@ -121,10 +124,12 @@ class FetchService {
   void remove_watch(ShardId origin, CallId call);
   void hold_watches(const Item& item, Offset stable);
   bool is_still_held(const PartitionId& partition, const Watches& watches) const;
+  ReadAhead& ahead();
   struct LocalRound;
   static void read_next(const std::shared_ptr<LocalRound>& round);
 
   ServiceContext& context_;
+  std::unique_ptr<ReadAhead> ahead_;
   CallId next_call_ = 1;
   tsl::robin_map<CallId, std::shared_ptr<Call>> calls_;
   tsl::robin_map<WatchKey, std::shared_ptr<Watch>, WatchKeyHash> watches_;

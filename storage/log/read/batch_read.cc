@@ -11,7 +11,6 @@
 namespace sluice::storage {
 namespace {
 
-constexpr std::uint64_t kMostRead = 1U << 20;
 constexpr std::uint64_t kLeastRead = 4U << 10;
 constexpr std::size_t kCopyOutBelow = 8;  // copy results smaller than an eighth of the buffer
 
@@ -100,9 +99,9 @@ class BatchRead : public std::enable_shared_from_this<BatchRead> {
       at_ = {index->entry(floor).position, index->entry(floor).offset, std::nullopt};
       guided_ = floor > 0;
       if (request_.extent == ReadRequest::Extent::whole) {
-        const std::uint64_t wanted =
-            std::clamp(request_.max_bytes, kLeastRead, kMostRead) + index->cursor().interval_bytes + kBatchHeaderSize;
-        most_bytes_ = useful_end(*index, floor, at_.position + std::min(wanted, kMostRead)) - at_.position;
+        const std::uint64_t wanted = std::clamp(request_.max_bytes, kLeastRead, kMostReadBytes) +
+                                     index->cursor().interval_bytes + kBatchHeaderSize;
+        most_bytes_ = useful_end(*index, floor, at_.position + std::min(wanted, kMostReadBytes)) - at_.position;
       }
       log_.directory.acquire(segment_.path, false, [this, self](Result<FilePool::Lease> file) {
         if (!file) return failed(std::move(file.error()));
@@ -117,7 +116,7 @@ class BatchRead : public std::enable_shared_from_this<BatchRead> {
     const bool at_head = request_.extent == ReadRequest::Extent::heads && at_.expected == request_.offset;
     const std::uint64_t wanted =
         std::max<std::uint64_t>(request_.max_bytes, kLeastRead) + (at_head ? 0 : log_.options.index_interval_bytes);
-    const std::uint64_t most = std::exchange(most_bytes_, kMostRead);
+    const std::uint64_t most = std::exchange(most_bytes_, kMostReadBytes);
     const std::uint64_t size = std::min(std::max(at_least, std::min(wanted + kBatchHeaderSize, most)),
                                         segment_.size_bytes - std::min(at_.position, segment_.size_bytes));
     if (size == 0) {
@@ -204,7 +203,7 @@ class BatchRead : public std::enable_shared_from_this<BatchRead> {
     next.advance(header);
     const std::uint64_t whole =
         header.size_bytes + std::min<std::uint64_t>(kBatchHeaderSize, segment_.size_bytes - next.position);
-    if (whole <= kMostRead || next.position == segment_.size_bytes) return read_chunk(whole);
+    if (whole <= kMostReadBytes || next.position == segment_.size_bytes) return read_chunk(whole);
     const std::size_t size = std::min<std::uint64_t>(sizeof probe_, segment_.size_bytes - next.position);
     file_.file().read(next.position, {probe_, size},
                       [this, self = shared_from_this(), next, size, whole](Result<std::size_t> count) {
@@ -255,7 +254,7 @@ class BatchRead : public std::enable_shared_from_this<BatchRead> {
   FilePool::Lease file_;
   std::shared_ptr<std::byte[]> buffer_;
   std::size_t buffer_bytes_ = 0;
-  std::uint64_t most_bytes_ = kMostRead;  ///< of the next read, unless one batch is larger
+  std::uint64_t most_bytes_ = kMostReadBytes;  ///< of the next read, unless one batch is larger
   std::byte probe_[kBatchHeaderSize] = {};
   bool guided_ = false;   ///< an index entry gave the position
   bool started_ = false;  ///< a valid batch header was found

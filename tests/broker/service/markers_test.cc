@@ -12,7 +12,7 @@ class Markers : public ::testing::Test, public Mailbox {
  protected:
   Markers() {
     m.direct_writes = {
-        .least_bytes = 8U << 10, .most_bytes = 24U << 10, .least_batch_bytes = 1, .least_stretch_bytes = 1};
+        .least_bytes = 8U << 10, .most_bytes = 24U << 10, .least_batch_bytes = 1'000, .least_stretch_bytes = 1};
     CHECK(m.start().has_value());
     m.create();
   }

@@ -72,7 +72,8 @@ ShardOptions ClusterNode::options() {
   options.direct_writes = {.least_bytes = random.one_in(4) ? 0 : 1 + random.below(random.one_in(2) ? 200 : 5'000),
                            .most_bytes = 1 + random.below(8U << 10),
                            .least_batch_bytes = 1,
-                           .least_stretch_bytes = random.one_in(2) ? 1 : random.below(600)};
+                           .least_stretch_bytes = random.one_in(2) ? 1 : random.below(600),
+                           .sure_stretch_bytes = random.one_in(4) ? random.below(1'000) : 0};
   options.log.run_backlog_bytes = random.below(4U << 10);
   options.spill_bytes = 8U << 10;
   options.checkpoint_entries = ~std::uint64_t{0};
