@@ -7,6 +7,7 @@
 #include "broker/service/records/batch_filters.h"
 #include "broker/service/records/by_shard.h"
 #include "broker/service/records/read_ahead.h"
+#include "broker/shard/shard.h"
 
 namespace sluice::broker {
 namespace {
