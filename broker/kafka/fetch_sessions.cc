@@ -1,5 +1,6 @@
 #include "broker/kafka/fetch_sessions.h"
 
+#include <algorithm>
 #include <limits>
 #include <string>
 
@@ -14,6 +15,7 @@ using kafka::ErrorCode;
 constexpr std::int32_t kOpenEpoch = 0;
 constexpr std::int32_t kNoSessionEpoch = -1;
 constexpr std::int16_t kFirstTopicIdVersion = 13;
+constexpr std::size_t kUsualPartBytes = 1U << 20;
 
 }  // namespace
 
@@ -66,7 +68,37 @@ FetchPlan FetchSessions::plan(const kafka::FetchRequest& request, std::int16_t v
   plan.by_id = version >= kFirstTopicIdVersion;
   plan.connection = connection;
   if (request.session_epoch == kOpenEpoch && !plan.parts.empty()) plan.session = FetchPlan::Session::open;
+  plan.max_bytes = request.max_bytes;
+  if (const auto known = connections_.find(connection); known != connections_.end() && known->second) {
+    const auto first = std::ranges::find_if(
+        plan.parts, [&](const FetchPlan::Part& part) { return KeyHash{}(key_of(part)) == known->second; });
+    if (first != plan.parts.end()) plan.first_read = static_cast<std::size_t>(first - plan.parts.begin());
+  }
   return plan;
+}
+
+void FetchSessions::note_left_out(const FetchPlan& plan, std::span<const FetchPartResult> results,
+                                  Isolation isolation) {
+  const auto known = connections_.find(plan.connection);
+  if (plan.session == FetchPlan::Session::use || known == connections_.end()) return;
+  known.value().reset();
+  std::size_t bytes = 0;
+  for (const FetchPartResult& result : results) bytes += result.bytes;
+  // If the client's own limits have ended the reply, its order decides, as in Kafka.
+  if (std::cmp_greater(bytes + kUsualPartBytes, plan.max_bytes)) return;
+  bool has_records = false;
+  for (std::size_t step = 0; step < results.size(); ++step) {
+    const std::size_t nth = (plan.first_read + step) % results.size();
+    const FetchPartResult& result = results[nth];
+    const kafka::FetchPartition& asked = plan.parts[nth].partition;
+    if (result.bytes == bytes && std::cmp_greater(bytes, asked.partition_max_bytes)) return;
+    const Offset end = isolation == Isolation::read_committed ? result.last_stable_offset : result.high_watermark;
+    if (has_records && result.bytes == 0 && !result.error && asked.fetch_offset < end) {
+      known.value() = KeyHash{}(key_of(plan.parts[nth]));
+      return;
+    }
+    has_records |= result.bytes > 0;
+  }
 }
 
 FetchPlan FetchSessions::plan_use(const kafka::FetchRequest& request, std::int16_t version, std::uint64_t connection,
@@ -267,7 +299,7 @@ bool FetchSessions::evict_one(std::size_t for_partitions, SteadyTime now) {
 }
 
 std::uint64_t FetchSessions::connect() {
-  connections_.insert(++last_connection_);
+  connections_.try_emplace(++last_connection_);
   return last_connection_;
 }
 

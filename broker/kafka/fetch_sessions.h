@@ -6,6 +6,9 @@
 // an error, a diverging epoch, or another high watermark or log start than the client was told last. A partition whose
 // records were sent moves behind the others. So no partition of a session starves when the budget of a reply is spent.
 //
+// A reply is often smaller than the client allows, so a client without a session sees no reason to rotate its partitions.
+// Its connection remembers the first partition that got nothing, and its next fetch begins to read there.
+//
 // A session belongs to the shard that its client was connected to when it opened the session. Any connection of
 // that shard may use it. Another shard does not know it (error 70), and the client then opens a new one. Clients
 // do so after every reconnect anyway: Java and franz-go clients never take a session along to another connection.
@@ -22,13 +25,14 @@
 #pragma once
 
 #include <tsl/robin_map.h>
-#include <tsl/robin_set.h>
 
 #include <cstdint>
 #include <limits>
 #include <list>
 #include <memory>
+#include <optional>
 #include <set>
+#include <span>
 #include <string_view>
 #include <unordered_map>
 #include <utility>
@@ -66,7 +70,9 @@ struct FetchPlan {
   std::int32_t session_epoch = 0;  ///< with Session::use: the session's epoch while this request is its newest
   bool by_id = false;              ///< topics are named by id
   std::uint64_t connection = 0;
-  std::vector<Part> parts;  ///< each partition once
+  std::vector<Part> parts;     ///< each partition once
+  std::size_t first_read = 0;  ///< reading begins at this part, and goes round
+  std::int32_t max_bytes = 0;  ///< the client's limit for the reply to a full fetch
 };
 
 class FetchSessions {
@@ -76,7 +82,7 @@ class FetchSessions {
   /// Returns a number for a new connection; never 0.
   std::uint64_t connect();
   /// The same with a number that the caller chose. A number that is known already changes nothing.
-  void connect(std::uint64_t number) { connections_.insert(number); }
+  void connect(std::uint64_t number) { connections_.try_emplace(number); }
   /// Makes orphans of the sessions that this connection was the last to use. Its requests under way open no sessions.
   void disconnect(std::uint64_t connection, SteadyTime now);
   /// Forgets sessions that have been orphans for `evict_after`.
@@ -84,6 +90,9 @@ class FetchSessions {
 
   /// Takes a request: updates its session, and returns which partitions to read, in which order.
   FetchPlan plan(const kafka::FetchRequest& request, std::int16_t version, std::uint64_t connection, SteadyTime now);
+
+  /// Chooses where the connection's next full fetch begins to read. `results` have the order of the plan's parts.
+  void note_left_out(const FetchPlan& plan, std::span<const FetchPartResult> results, Isolation isolation);
 
   /// The reply to a plan. It is made at once, part by part, in the order of the plan.
   class Reply;
@@ -158,7 +167,7 @@ class FetchSessions {
   std::size_t max_of_session_ = std::numeric_limits<std::size_t>::max();
   bool large_ = false;
   std::uint64_t last_connection_ = 0;
-  tsl::robin_set<std::uint64_t> connections_;
+  tsl::robin_map<std::uint64_t, std::optional<std::size_t>> connections_;  // the KeyHash of the part to read first
   Sessions sessions_;
   std::size_t partition_count_ = 0;
   Recency recent_;                                          // sessions with a connection, the least recently used first

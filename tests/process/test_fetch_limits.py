@@ -77,6 +77,29 @@ class StoredFetchLimits(FetchLimits):
         self.assertEqual(sum(map(float, read)), 8 * len(batch))
         self.assertEqual(self.fetch(wide, max_bytes=50 << 20, partition_bytes=1 << 20), [2 * len(batch)] * 40)
 
+    def test_partitions_take_turns_if_a_reply_is_smaller_than_the_client_allows(self):
+        def served(order, max_bytes=50 << 20):
+            self.client.send(wire.fetch(0, -1, [("wide", p, 0) for p in order], max_bytes=max_bytes, partition_bytes=1 << 20))
+            told = wire.fetched(self.client.reply()[1], 11).partitions
+            self.assertEqual([p for _, p in told], order)
+            self.assertTrue(all(outcome.records[16:] in (b"", batches[p][16:]) for (_, p), outcome in told.items()))
+            return {p for (_, p), outcome in told.items() if outcome.records}
+        partitions = list(range(24))
+        clients.create_topic(self.node, "wide", partitions=len(partitions))
+        batches = [wire.record_batch([os.urandom(800_000)]) for _ in partitions]
+        for partition, batch in enumerate(batches):
+            self.client.send(wire.produce_v3("wide", partition, batch))
+            self.assertEqual(wire.produced(self.client.reply()[1])[0], 0)
+        for rotation in (0, 1):  # librdkafka rotates by one
+            self.store()
+            self.assertEqual([served(partitions, 1_000_000) for _ in range(2)], [{0}, {0}], "the client's own limit")
+            count = 0
+            for nth in range(6):
+                now = served(partitions[nth * rotation:] + partitions[:nth * rotation])
+                self.assertIn(len(now), range(1, len(partitions)))
+                self.assertEqual(now, {(count + step) % len(partitions) for step in range(len(now))})
+                count += len(now)
+
     def test_a_reader_that_lags_gets_each_batch_once_and_segments_are_read_ahead_of_it(self):
         def read_batches():
             with urllib.request.urlopen(f"http://{self.node.metrics_address}/metrics", timeout=20) as page:

@@ -40,6 +40,7 @@ FetchRequest to_internal(const kafka::FetchRequest& request, const FetchPlan& pl
                           bounded_size(partition.partition_max_bytes, limit), epoch_of(partition.current_leader_epoch),
                           epoch_of(partition.last_fetched_epoch), at_any_replica});
   }
+  std::ranges::rotate(work.parts, work.parts.begin() + static_cast<std::ptrdiff_t>(plan.first_read));
   return work;
 }
 
@@ -69,6 +70,8 @@ bool same_topic(const TopicRef& a, const TopicRef& b) { return &a == &b || (a.id
 kafka::FetchResponse to_reply(const FetchPlan& plan, Isolation isolation, std::vector<FetchPartResult> results,
                               KafkaCall& call) {
   CHECK(results.size() == plan.parts.size(), "one result a part");
+  std::ranges::rotate(results, results.end() - static_cast<std::ptrdiff_t>(plan.first_read));
+  call.fetch_sessions()->note_left_out(plan, results, isolation);
   const bool needs_metadata = !results.empty() && call.take_outdated_nodes();
   if (needs_metadata) {
     results.front() = {};  // librdkafka overlooks an error if it has reached the high watermark
