@@ -1,6 +1,6 @@
 // The load of the family `usual`: Kafka's clients with their defaults, keyed records of 1 KiB, and three consumer groups.
 //
-//   Usual ADDRESS TOPIC SECONDS FIRST_RATE
+//   Usual ADDRESS TOPIC SECONDS FIRST_RATE LIMIT_MS
 //
 // Each step sends for SECONDS at a fixed rate, and the next one sends a quarter more. It prints its records a second, and
 // the p99 in ms of the time to the consumers. That time begins when a record was due, so a stalled producer counts.
@@ -20,7 +20,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 public class Usual {
-  static final int GROUPS = 3, WARM_SECONDS = 30, WARM_RATE = 4000;
+  static final int GROUPS = 3, WARM_SECONDS = 30, WARM_RATE = 4000, MOST_SETTLING_SECONDS = 180;
 
   record Step(long[] nanos, AtomicInteger count, CountDownLatch missing) {
     void add(long time) {
@@ -40,8 +40,11 @@ public class Usual {
     }
     var producer = new KafkaProducer<>(Map.<String, Object>of("bootstrap.servers", address), new ByteArraySerializer(), new ByteArraySerializer());
     p99Ms(producer, topic, WARM_RATE, WARM_SECONDS);
-    for (int rate = Integer.parseInt(words[3]); ; rate += rate / 4)
-      System.out.println(rate + " " + p99Ms(producer, topic, rate, Integer.parseInt(words[2])));
+    int seconds = Integer.parseInt(words[2]), rate = Integer.parseInt(words[3]), limitMs = Integer.parseInt(words[4]);
+    // On few cores, the compilers of Java's servers stay busy long after that. So the first rate repeats until it has held twice.
+    for (int held = 0, spent = 0; held < 2 && spent < MOST_SETTLING_SECONDS; spent += seconds)
+      held = p99Ms(producer, topic, rate, seconds) < limitMs ? held + 1 : 0;
+    for (; ; rate += rate / 4) System.out.println(rate + " " + p99Ms(producer, topic, rate, seconds));
   }
 
   static void fail(Throwable error) {

@@ -11,6 +11,7 @@ import bench_java
 import bench_kafka
 import bench_servers as servers
 import clients
+from bench_background import floor_p99_us
 from bench_figures import Figure, Table
 from bench_java import Server
 from confluent_kafka.admin import ConfigResource
@@ -86,6 +87,7 @@ def sizes_later() -> list[float]:
 def run(options: argparse.Namespace) -> Table:
     cpu = Figure("compaction", "CPU for 2 GB with a million keys", "s", "Kafka", 0.5)
     p99 = Figure("compaction", "produce p99 meanwhile, against the broker without it", "us", "quiet", 1.2, digits=0)
+    floor = Figure("compaction", "p99 of the floor beside a copy at that pace", "us", "quiet", None, digits=0)
     size = Figure("compaction", f"{SMALL_KEYS:,} keys of 100 B, written {WRITES} times, a minute later", "MB", "Kafka", 0.1, digits=0)
     for _ in range(options.rounds):
         seconds = []
@@ -95,9 +97,10 @@ def run(options: argparse.Namespace) -> Table:
         cpu.add(*seconds)
         with bench_java.serving(bench_kafka.Sluice) as site:
             p99.add(*p99_without_and_with_compaction(*site))
+        floor.add(*floor_p99_us(100, copies=1, mib_per_s=100, reads_a_write=4))
         size.add(*sizes_later())
     return Table("compaction", f"compaction against Apache Kafka {bench_kafka.VERSION}", [
         "Both servers have their defaults. Each key is written once, and then random keys follow.",
         "The 2 GB lie in segments of 64 MiB, and get their policy when they are written.",
         f"The producer sends {PROBES_A_SECOND:,} single records a second to another topic.",
-    ], [cpu, p99, size])
+    ], [cpu, p99, floor, size])

@@ -17,9 +17,10 @@ import bench_kafka3
 import bench_load as load
 import bench_nodes
 import bench_servers as servers
+from bench_background import floor_p99_us
 from bench_figures import Figure, Table
 from bench_nodes import LIMIT_S, Node, command
-from bench_scale_load import PARTITIONS, RECORDS_A_SECOND, TOPIC, Probe, await_leaders, fill
+from bench_scale_load import PARTITIONS, RECORD_BYTES, RECORDS_A_SECOND, TOPIC, Probe, await_leaders, fill
 from kafka_shapes import KafkaClient
 from spread import has_three_replicas, places
 
@@ -141,7 +142,8 @@ def moves(options: argparse.Namespace) -> Pairs:
     with cluster(options, 3, spare=3) as nodes:
         prepare_growth(nodes, options.mib)
         probe = Probe(nodes[0])
-        return [(steady_p99_us(probe, options.seconds), probe.p99_us(lambda: grow_and_free_space(nodes)))]
+        own = steady_p99_us(probe, options.seconds), probe.p99_us(lambda: grow_and_free_space(nodes))
+    return [own, floor_p99_us(RECORD_BYTES, copies=3, mib_per_s=64, reads_a_write=1)]
 
 
 def scrub(options: argparse.Namespace) -> Pairs:
@@ -168,7 +170,7 @@ def scrub(options: argparse.Namespace) -> Pairs:
 
 
 def run(options: argparse.Namespace) -> Table:
-    def figure(name: str, unit: str, peer: str, bound: float) -> Figure:
+    def figure(name: str, unit: str, peer: str, bound: float | None) -> Figure:
         return Figure("scale", name, unit, peer, bound, digits=2 if unit == "s" else 0)
     rows = {"share": (share, [figure("six nodes: bytes of the fullest", "MB", "three nodes", 0.6),
                               figure("six nodes: CPU a GB of the busiest", "s", "three nodes", 0.6),
@@ -176,7 +178,8 @@ def run(options: argparse.Namespace) -> Table:
             "growth": (growth, [figure("copied to grow from three to six", "MB", "the least possible", 1.2),
                                 figure("bytes of the fullest node afterwards", "MB", "before", 0.6),
                                 figure("time to even out", "s", "Kafka", 1)]),
-            "moves": (moves, [figure("p99 of a producer during moves", "us", "without", 2)]),
+            "moves": (moves, [figure("p99 of a producer during moves", "us", "without", 2),
+                              figure("p99 of the floor beside three copies", "us", "without", None)]),
             "scrub": (scrub, [figure("p99 of a producer during a scrub", "us", "without", 1.1)])}
     if unknown := set(options.tests or ()) - set(rows):
         sys.exit(f"bench: scale has no row {', '.join(sorted(unknown))}; it has {', '.join(rows)}")

@@ -12,7 +12,7 @@ import bench_servers as servers
 from bench_figures import Figure, Table
 from kafka_shapes import KafkaClient
 
-PARTITIONS, LIMIT_MS, FIRST_RATE, MOST_MISSES = 100, 50, 100, 4
+PARTITIONS, LIMIT_MS, FIRST_RATE, MOST_MISSES = 100, 50, 400, 4
 
 
 def highest_rate(name: str, nodes: list, seconds: int, notes: list[str]) -> float:
@@ -21,7 +21,7 @@ def highest_rate(name: str, nodes: list, seconds: int, notes: list[str]) -> floa
         servers.process.wait_until(lambda: client.ask("CreateTopics", [("bench", PARTITIONS, 3, [], [])], 60_000, False)["topics"][0]["error"] == 0,
                                    "the topic is created", 60)
     highest, misses, steps = math.nan, 0, []
-    with bench_java.java("kafka_2.13", servers.ROOT / "bench" / "Usual.java", f"127.0.0.1:{nodes[0].port}", "bench", seconds, FIRST_RATE) as lines:
+    with bench_java.java("kafka_2.13", servers.ROOT / "bench" / "Usual.java", f"127.0.0.1:{nodes[0].port}", "bench", seconds, FIRST_RATE, LIMIT_MS) as lines:
         while misses < MOST_MISSES:
             rate, p99_ms = map(float, next(lines).split())
             highest, misses = (rate, 0) if p99_ms < LIMIT_MS else (highest, misses + 1)
@@ -42,6 +42,6 @@ def run(options: argparse.Namespace) -> Table:
         with servers.Scratch() as directory, bench_nodes.three(directory, True, 0, load.DEFAULTS) as nodes:
             figure.add(theirs, highest_rate("the broker", nodes, seconds, notes))
     return Table("usual", f"Java's clients on {PARTITIONS} partitions of three nodes, with three consumer groups", [
-        f"Keyed records have 1 KiB and three replicas. After 30 s to warm up, the rate rises by a quarter every {seconds} s.",
+        f"Keyed records have 1 KiB and three replicas. When the warm servers keep the limit, the rate rises by a quarter every {seconds} s.",
         "The time of a record ends at its consumer. Kafka syncs nothing. All processes share the cores and one disk.",
     ], [figure], notes)
