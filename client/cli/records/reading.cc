@@ -170,7 +170,7 @@ int Reading::finish() {
     return session_.complain(fmt::format("cannot write to standard output: {}", std::strerror(output_.failure())),
                              "look at where it goes");
   if (failure_) {
-    return session_.complain(fmt::format("{}, behind {}", attempt_, count_of(records_, "record")), *failure_);
+    return session_.complain(fmt::format("{}, after {}", attempt_, count_of(records_, "record")), *failure_);
   }
   if (tells_ || interrupted) {
     const double seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start_).count();
