@@ -191,17 +191,12 @@ Offset QueueLeader::read_for_trim(Offset before) {
   return std::min(applied_->next, before);
 }
 
-/// Retention waits for the reader. So this gives up what would stop the reader, and what retention would delete anyway.
+/// Retention waits for the reader. So this gives up the ready jobs that fill the memory, which retention would delete anyway.
 void QueueLeader::give_way_to_retention(const JobTime& time) {
   if (doomed_below_ == Offset(0)) return;
   doomed_below_ = std::min(doomed_below_, std::max(partition().doomed_below, trimmed_below_));
   const Offset next = state().next;
-  const auto& error = records_->error(false);
-  if (next < doomed_below_ && (partition().failed || (error && error->code == Errc::corrupt))) {
-    board_.set_next(doomed_below_);
-    count_removed(size_of({next, doomed_below_}), next, "retention or a trim", time);
-  }
-  if (state().next >= doomed_below_) {
+  if (next >= doomed_below_) {
     if (!board_.index().delayed.empty()) spool_->free_below(partition().expired_below);
     doomed_below_ = Offset(0);
     return;

@@ -139,6 +139,18 @@ TEST_F(QueueSpool, UnreadDelayedJobsOutliveRetentionWithoutWorkers) {
   EXPECT_EQ(sorted(work_for(2s)), (Offsets{99, 199, 299, 399, 499}));
 }
 
+TEST_F(QueueSpool, UnreadDelayedJobsOutliveRetentionWhileTheirPartitionIsStopped) {
+  options.queues.most_open_jobs = 20;
+  begin_with_retention({}, 1s);
+  publish_delayed(500, [](std::int64_t job) { return job % 100 == 99 ? 72h : 0h; });
+  replica().find(partition())->failed = true;
+  run(130s);
+  replica().find(partition())->failed = false;
+  run(130s);
+  EXPECT_EQ(topic_start(), 500);
+  EXPECT_EQ(jobs(), "5 waiting, 495 lost");
+}
+
 TEST_F(QueueSpool, UnreadDelayedJobsOfAPausedQueueOutliveRetentionByBytes) {
   TopicSettings settings;
   settings.retention_bytes = 20'000;
