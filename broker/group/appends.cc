@@ -136,7 +136,8 @@ Result<storage::Journal::Reservation> Appends::reserve(std::size_t size, bool fo
   storage::Journal& journal = group_.context.journal;
   const bool waits = group_.log.waits_for_runs();
   if ((!for_runs && !waits) || journal.waits_for_space() || size > journal.options().max_entry_bytes)
-    return journal.reserve(size);
+    // A journal without space for its next file may still have room, but a reservation does not outlast a wait.
+    if (auto reserved = journal.reserve(size); !reserved || !waits) return reserved;
   auto borrowed = journal.borrow(size);
   return borrowed || waits ? borrowed : journal.reserve(size);
 }

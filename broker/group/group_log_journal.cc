@@ -31,6 +31,7 @@ Result<LogIndex> GroupLog::submit(const SharedBytes& payload, storage::Reservati
   submitting_ = reserved;  // Raft calls persist_entries() with this entry first
   auto index = raft_.submit(std::span(&payload, 1), now());
   submitting_ = 0;
+  CHECK(reserved == 0 || to_journal_.empty(), "a reserved entry never waits");
   return index;
 }
 
@@ -73,6 +74,8 @@ void GroupLog::persist_entries(LogIndex first, std::span<const Entry> entries) {
 GroupLog::Room GroupLog::room_for(const ToJournal& record) const {
   const storage::Journal& journal = context_.journal;
   if (!replicated() || journal.append_room() > journal.capacity_bytes() / kJournalReserveShare) return Room::usual;
+  // The reservation may have taken the last room. If its entry waited, the next one of any group would overwrite it.
+  if (record.reserved != 0) return Room::usual;
   const auto keeps_oldest_file = [&] {
     return raft_.checkpoint() && raft_.checkpoint()->last_index == applied_ &&
            std::ranges::count(journal.usage().oldest_pinned_by, group_) > 0;

@@ -45,6 +45,9 @@ TEST_F(NodesSimulation, KeepsTransactionsWholeUnderEverySeed) {
   coverage.expect("leaders that had missed a purge", 15);
 }
 
+/// With this seed, a leader's reservation takes the last room of a journal that has been overdrawn.
+TEST_F(NodesSimulation, KeepsAReservedEntryInAFullJournal) { EXPECT_EQ(transactions_of(185'477'202).run(), ""); }
+
 TEST_F(NodesSimulation, HasTheSameTransactionsForTheSameSeed) { run_twice(transactions_of); }
 
 TEST_F(NodesSimulation, KeepsTheJobsOfQueuesUnderEverySeed) {
