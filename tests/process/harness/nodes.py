@@ -111,6 +111,8 @@ class Load:
         self.ending = threading.Event()
         self.thread = threading.Thread(target=self._write)
         self.thread.start()
+        # An open producer would reach a later node on the same port, and create its topic there.
+        test.addCleanup(delattr, self, "producer")
         test.addCleanup(self._end)
 
     def _delivered(self, error, message):
