@@ -115,6 +115,8 @@ def main(folders: list[pathlib.Path], browser_folders: list[pathlib.Path]) -> in
     names, cores = list(options.words), core_count(parser)
     if names and os.path.isfile(names[0]) and os.access(names[0], os.X_OK):
         os.environ["SLUICED"] = os.path.realpath(names.pop(0))
+    elif options.tier == "none":
+        names.clear()  # unit tests need no broker, so it may not be built yet
     elif not options.list:
         parser.error(f"{names[0]} is not a program" if names else "the path of sluiced is missing")
     # Tests import each other by bare names. A module wins over a folder of the same name, because no folder is a package.
