@@ -40,6 +40,8 @@ class ApplyObserver {
   virtual bool is_being_deleted(const PartitionId&) const { return false; }
   /// Whether the journal may get the entries of direct writes, which older releases can't read. If not, ask again later.
   virtual bool allows_runs() { return true; }
+  /// Whether the journal may get carried entries, which older releases can't read.
+  virtual bool allows_carrying() const { return true; }
   /// Whether repairs may write new generations of segments, which older releases can't read.
   virtual bool allows_repairs() const { return true; }
   /// Makes a single node allow them soon.

@@ -191,7 +191,7 @@ class GroupLog final : private RaftOutput {
     lost_.raise({raft_.term_at(last_index()), last_index()}, [] {});
   }
   /// Whether all entries and votes are durable.
-  bool durable() const { return to_journal_.empty() && in_journal_.empty(); }
+  bool durable() const;
   /// For the log that succeeds this one. This one must be stopped and durable.
   std::vector<Unapplied> unapplied() const;
 

@@ -204,6 +204,10 @@ bool GroupLog::append_next() {
   return true;
 }
 
+bool GroupLog::durable() const {
+  return to_journal_.empty() && in_journal_.empty() && context_.journal.carried_group() != group_;
+}
+
 void GroupLog::journal_durable(std::uint64_t sequence) {
   std::optional<InJournal> last;
   while (!in_journal_.empty() && in_journal_.front().sequence <= sequence) {

@@ -212,6 +212,8 @@ bool ShardServices::allows_runs() {
   return false;
 }
 
+bool ShardServices::allows_carrying() const { return context_.view.level() >= kLevelOfCarrying; }
+
 bool ShardServices::allows_repairs() const { return has_formats(context_, kRepairFormats); }
 
 void ShardServices::ask_for_repairs() {

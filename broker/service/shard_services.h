@@ -135,6 +135,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   bool is_listed(const PartitionId& partition) const override;
   bool is_being_deleted(const PartitionId& partition) const override;
   bool allows_runs() override;
+  bool allows_carrying() const override;
   bool allows_repairs() const override;
   void ask_for_repairs() override;
   void check_tombstones(const PartitionId& partition, Offset below, TombstonesChecked done) override;

@@ -12,6 +12,7 @@ namespace {
 constexpr Nanos kLongestGarbage = std::chrono::minutes(1);
 constexpr Nanos kLongestScarceGarbage = std::chrono::seconds(1);
 constexpr std::uint64_t kMostGarbage = 1U << 30;
+constexpr Nanos kCarryAfter = std::chrono::seconds(1);
 
 /// The replica whose urgent garbage has waited longest for a checkpoint.
 const Replica* most_urgent(const std::vector<std::unique_ptr<Replica>>& replicas) {
@@ -64,7 +65,7 @@ void CheckpointSchedule::end(Result<void> result) {
 }
 
 bool CheckpointSchedule::step() {
-  bool worked = false;
+  bool worked = carries_ && !site_.dead && continue_carry();
   if (const Replica* const urgent = most_urgent(site_.replicas)) begin(urgent->group());
   if (!site_.dead && checkpointer_) worked |= checkpointer_->step();
   if (!site_.dead && !checkpointer_ && quiet_due_) worked |= quiet_due_ = begin_quiet();
@@ -80,8 +81,10 @@ void CheckpointSchedule::begin_due(bool paced) {
   };
   const auto usage = site_.context.journal.usage();
   if (usage.used_bytes * 2 >= usage.capacity_bytes)
-    for (const RaftGroupId group : usage.oldest_pinned_by)
+    for (const RaftGroupId group : usage.oldest_pinned_by) {
       if (begins_or_waits(site_.replica(group))) return;
+      carry_if_stalled(site_.replica(group));
+    }
   for (auto& replica : site_.replicas)
     if ((replica->entries_since_checkpoint() >= site_.options.checkpoint_entries ||
          owes_checkpoint_to_standby(*replica)) &&
@@ -92,6 +95,26 @@ void CheckpointSchedule::begin_due(bool paced) {
         begins_or_waits(replica.get()))
       return;
   spill_pace_.forget_checkpoint();
+}
+
+void CheckpointSchedule::carry_if_stalled(const Replica* replica) {
+  ReplicaContext& context = site_.context;
+  if (replica == nullptr || replica->stopped() || !replica->log().replicated() || replica->log().has_committed() ||
+      replica->checkpoint_index() != replica->applied_index() || site_.draining || context.disk_exhausted)
+    return;
+  const Quiet& quiet = quiet_[replica->group()];
+  if (quiet.applied == replica->applied_index() && context.clock.steady() - quiet.since >= kCarryAfter &&
+      context.observer.allows_carrying())
+    carries_ |= context.journal.begin_carry(replica->group());
+}
+
+bool CheckpointSchedule::continue_carry() {
+  storage::Journal& journal = site_.context.journal;
+  const auto group = journal.carried_group();
+  carries_ = group.has_value();
+  const Replica* const replica = group ? site_.replica(*group) : nullptr;
+  if (replica == nullptr || replica->stopped() || site_.draining) journal.end_carry();
+  return journal.continue_carry();
 }
 
 /// The files of deleted records can go after a checkpoint, which a busy group takes seldom.

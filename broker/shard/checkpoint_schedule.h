@@ -1,5 +1,5 @@
 // Decides which group of a shard gets the next checkpoint, and runs it. A checkpoint is due when the journal fills, when
-// files can go after it, and when a group has fallen quiet.
+// files can go after it, and when a group has fallen quiet. A group that can't commit has its entries carried instead.
 //
 // Invariants: one checkpoint is under way at most. After one has lacked space, none begins before the next try_again().
 // Owner: Shard, whose turn calls step(). Thread safety: the shard's thread.
@@ -48,6 +48,8 @@ class CheckpointSchedule {
     SteadyTime since{0};
   };
   bool begin_quiet();
+  void carry_if_stalled(const Replica* replica);
+  bool continue_carry();
   void repeat_refused();
   bool wants_room_back(const Garbage& garbage) const;
   void end(Result<void> result);
@@ -61,6 +63,7 @@ class CheckpointSchedule {
   SteadyTime next_try_{0};
   SteadyTime not_before_{0};
   std::map<RaftGroupId, Quiet> quiet_;
+  bool carries_ = false;
   bool quiet_due_ = false;  ///< quiet groups are being checkpointed, one after the other
 };
 

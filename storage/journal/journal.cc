@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "protocol/base/check.h"
+#include "storage/journal/journal_carrier.h"
 #include "storage/journal/journal_files.h"
 #include "storage/journal/journal_index.h"
 #include "storage/journal/journal_reader.h"
@@ -65,6 +66,7 @@ class Journal::Impl {
   JournalFiles files_;
   JournalWriter writer_;
   JournalReader reader_;
+  JournalCarrier carrier_{files_, index_, writer_, reader_};
   std::uint64_t last_sequence_ = 0;
   bool recovered_ = false;
 };
@@ -122,6 +124,10 @@ void Journal::restart(RaftGroupId group, LogIndex index) {
 JournalMark Journal::durable_end() const { return impl_->writer_.durable_end(); }
 JournalVote Journal::vote_of(RaftGroupId group) const { return impl_->index_.vote_of(group); }
 void Journal::forget(RaftGroupId group) { impl_->index_.forget(group); }
+bool Journal::begin_carry(RaftGroupId group) { return impl_->carrier_.begin(group); }
+bool Journal::continue_carry() { return impl_->carrier_.step(); }
+void Journal::end_carry() { impl_->index_.end_carry(); }
+std::optional<RaftGroupId> Journal::carried_group() const { return impl_->carrier_.group(); }
 Journal::Usage Journal::usage() const { return impl_->usage(); }
 std::uint64_t Journal::append_room() const { return impl_->append_room(); }
 std::uint64_t Journal::capacity_bytes() const { return impl_->files_.capacity_bytes(); }

@@ -235,6 +235,16 @@ class Journal {
   /// Says that a group was deleted or moved away. It no longer pins any file.
   void forget(RaftGroupId group);
 
+  /// Begins to write the needed entries of `group` again, so that they pin no old file. It may overdraw the journal.
+  /// Returns false if a carry is under way, if it would free nothing, or if less has been appended since the group's last
+  /// carry than that one wrote. Releases before level 3 can't replay such a journal.
+  bool begin_carry(RaftGroupId group);
+  /// Call this between reservations, and then flush(). Returns whether it did something.
+  bool continue_carry();
+  void end_carry();
+  /// The group whose carry is under way, or has records that are not durable yet.
+  std::optional<RaftGroupId> carried_group() const;
+
   struct Usage {
     std::uint64_t used_bytes = 0;  ///< size of the files that cannot be recycled yet
     std::uint64_t capacity_bytes = 0;

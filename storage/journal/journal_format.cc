@@ -170,6 +170,18 @@ void encode_record(const JournalRecord& record, std::byte* into) {
   store_le(into + 28, record.vote.value);
 }
 
+JournalRecord decode_record(const std::byte* at) {
+  JournalRecord record;
+  record.kind = static_cast<JournalRecordKind>(load_le<std::uint8_t>(at));
+  record.type = load_le<std::uint8_t>(at + 1);
+  record.group = RaftGroupId(load_le<std::uint32_t>(at + 4));
+  record.index = LogIndex(load_le<std::uint64_t>(at + 8));
+  record.term = Term(load_le<std::uint64_t>(at + 16));
+  record.payload_bytes = load_le<std::uint32_t>(at + 24);
+  record.vote = NodeId(load_le<std::int32_t>(at + 28));
+  return record;
+}
+
 Result<std::optional<JournalRecordReader::View>> JournalRecordReader::next() {
   if (left_ == 0) {
     if (at_ != payload_.size()) return fail(Errc::malformed, "bytes behind the last record of a flush");
@@ -178,17 +190,13 @@ Result<std::optional<JournalRecordReader::View>> JournalRecordReader::next() {
   if (payload_.size() - at_ < kRecordHeaderBytes) return fail(Errc::malformed, "a record does not fit in its flush");
   const std::byte* at = payload_.data() + at_;
   View view;
-  view.record.kind = static_cast<JournalRecordKind>(load_le<std::uint8_t>(at));
-  view.record.type = load_le<std::uint8_t>(at + 1);
-  view.record.group = RaftGroupId(load_le<std::uint32_t>(at + 4));
-  view.record.index = LogIndex(load_le<std::uint64_t>(at + 8));
-  view.record.term = Term(load_le<std::uint64_t>(at + 16));
-  view.record.payload_bytes = load_le<std::uint32_t>(at + 24);
-  view.record.vote = NodeId(load_le<std::int32_t>(at + 28));
+  view.record = decode_record(at);
   const std::uint64_t span = record_span(view.record.payload_bytes);
   if (span > payload_.size() - at_) return fail(Errc::malformed, "a record's payload does not fit in its flush");
   switch (view.record.kind) {
     case JournalRecordKind::entry:
+    case JournalRecordKind::carried:
+    case JournalRecordKind::last_carried:
       if (view.record.index.value == 0) return fail(Errc::malformed, "an entry with index 0");
       break;
     case JournalRecordKind::vote:

@@ -68,8 +68,10 @@ inline constexpr std::uint32_t kMaxFileHeaderBytes = 16U << 20;
 enum class JournalRecordKind : std::uint8_t {
   entry = 1,
   vote = 2,
-  reference = 3,  ///< never written, and refused as unsupported: entries (append_run) refer to data in segments
-  marker = 4,     ///< written when the shard becomes idle: it only carries the synced_through of its flush
+  reference = 3,     ///< never written, and refused as unsupported: entries (append_run) refer to data in segments
+  marker = 4,        ///< written when the shard becomes idle: it only carries the synced_through of its flush
+  carried = 5,       ///< from level 3 on: the copy of an earlier entry (journal_carrier.h).
+  last_carried = 6,  ///< the same for the group's last entry. It makes the copies count
 };
 
 struct JournalGroupState {
@@ -154,6 +156,7 @@ std::optional<JournalFlushHeader> decode_flush_header(ByteSpan bytes, std::uint6
 std::optional<JournalFlushHeader> decode_unsalted_flush_header(ByteSpan bytes, std::uint64_t number);
 
 void encode_record(const JournalRecord& record, std::byte* into);
+JournalRecord decode_record(const std::byte* at);
 
 /// Iterates over the records of one flush's payload.
 class JournalRecordReader {

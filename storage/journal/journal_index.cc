@@ -6,6 +6,7 @@ namespace sluice::storage {
 
 void JournalIndex::put(RaftGroupId id, LogIndex index, const JournalPosition& position, std::uint64_t sequence) {
   Group& group = groups_[id];
+  end_carry_of(id);
   const std::uint64_t end = group.first.value + group.places.size();
   if (!group.places.empty() && index.value != end) {
     const bool within = index >= group.first && index.value < end;
@@ -29,8 +30,12 @@ void JournalIndex::set_flush_bytes(RaftGroupId id, LogIndex index, std::uint64_t
   if (found == groups_.end()) return;
   Group& group = found->second;
   if (index < group.first || index.value - group.first.value >= group.places.size()) return;
-  JournalPosition& place = group.places[static_cast<std::size_t>(index.value - group.first.value)];
-  if (place.file == file && place.offset == offset) place.flush_bytes = bytes;
+  const auto set_in = [&, nth = static_cast<std::size_t>(index.value - group.first.value)](auto& places) {
+    if (nth < places.size() && places[nth].file == file && places[nth].offset == offset)
+      places[nth].flush_bytes = bytes;
+  };
+  set_in(group.places);
+  if (carry_ && carry_->group == id) set_in(carry_->places);
 }
 
 std::optional<JournalPosition> JournalIndex::find(RaftGroupId id, LogIndex index) const {
@@ -71,6 +76,7 @@ void JournalIndex::covered(RaftGroupId id, LogIndex index) {
 void JournalIndex::release(RaftGroupId id, LogIndex index, std::size_t readable) {
   Group& group = groups_[id];
   if (index <= group.released) return;
+  end_carry_of(id);
   std::vector<JournalPosition>& kept = group.readable;
   if (group.first != group.released.next()) kept.clear();
   group.released = index;
@@ -90,13 +96,38 @@ void JournalIndex::restart(RaftGroupId group) {
 }
 
 void JournalIndex::forget(RaftGroupId group) {
+  end_carry_of(group);
   groups_.erase(group);
   std::erase_if(replaced_, [&](const Replaced& pin) { return pin.group == group; });
 }
 
 void JournalIndex::durable(std::uint64_t sequence) {
+  if (carry_ && carry_->sequence <= sequence && !next_to_carry()) {
+    groups_[carry_->group].places = std::move(carry_->places);
+    end_carry();
+  }
   if (replaced_.empty()) return;
   std::erase_if(replaced_, [&](const Replaced& pin) { return pin.until_sequence <= sequence; });
+}
+
+bool JournalIndex::begin_carry(RaftGroupId id, std::uint64_t file) {
+  const auto found = groups_.find(id);
+  if (found == groups_.end() || found->second.places.empty() || found->second.places.front().file >= file) return false;
+  carry_ = Carry{id, {}, 0};
+  return true;
+}
+
+std::optional<JournalIndex::ToCarry> JournalIndex::next_to_carry() const {
+  if (!carry_) return std::nullopt;
+  const auto& places = groups_.at(carry_->group).places;
+  const std::size_t nth = carry_->places.size();
+  return nth < places.size() ? std::optional(ToCarry{places[nth], nth + 1 == places.size()}) : std::nullopt;
+}
+
+void JournalIndex::put_carried(const JournalPosition& position, std::uint64_t sequence) {
+  Carry& carry = carry_.value();
+  carry.places.push_back(position);
+  carry.sequence = sequence;
 }
 
 std::uint64_t JournalIndex::oldest_file() const {

@@ -50,6 +50,18 @@ class JournalIndex {
   /// The records up to `sequence` are durable.
   void durable(std::uint64_t sequence);
 
+  // ---- Carrying. A new entry or a release of the group ends it ----
+  /// Returns false if the group needs no file before `file`.
+  bool begin_carry(RaftGroupId group, std::uint64_t file);
+  struct ToCarry {
+    JournalPosition position;
+    bool is_last = false;
+  };
+  std::optional<ToCarry> next_to_carry() const;
+  /// That entry has a copy. The copies become the entries' places when the last of them is durable.
+  void put_carried(const JournalPosition& position, std::uint64_t sequence);
+  void end_carry() { carry_.reset(); }
+
   /// The oldest file with an entry that is needed; kNoFile if there is none.
   std::uint64_t oldest_file() const;
   std::vector<RaftGroupId> groups_in(std::uint64_t file) const;
@@ -71,6 +83,16 @@ class JournalIndex {
     std::uint64_t until_sequence = 0;
     RaftGroupId group;
   };
+  struct Carry {
+    RaftGroupId group;
+    std::deque<JournalPosition> places;
+    std::uint64_t sequence = 0;  ///< of the last of them
+  };
+  void end_carry_of(RaftGroupId group) {
+    if (carry_ && carry_->group == group) end_carry();
+  }
+
+  std::optional<Carry> carry_;
   std::map<RaftGroupId, Group> groups_;
   std::vector<Replaced> replaced_;
 };

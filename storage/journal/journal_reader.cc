@@ -15,7 +15,7 @@ std::string place(const JournalOptions& options, const JournalPosition& position
 /// Entries from an earlier start may be larger than the current limit. The file's end bounds them.
 bool sensible(const JournalPosition& position) {
   return position.offset % kJournalBlock == 0 && position.flush_bytes % kJournalBlock == 0 &&
-         position.flush_bytes > 0 && position.payload_offset >= kFlushHeaderBytes + kRecordHeaderBytes &&
+         position.flush_bytes > 0 && position.payload_offset >= kFlushHeaderBytes &&
          std::uint64_t{position.payload_offset} + position.payload_bytes <= position.flush_bytes;
 }
 

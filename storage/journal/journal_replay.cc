@@ -268,7 +268,7 @@ Result<void> JournalReplay::take_flush(Found& found, std::uint64_t offset, const
       const JournalVote vote{record.group, record.term, record.vote};
       // The table of a later file may already have had this vote.
       if (index_.merge_vote(vote)) visitor_.on_vote(vote);
-    } else if (record.kind == JournalRecordKind::entry) {
+    } else if (record.kind != JournalRecordKind::marker) {
       JournalPosition position;
       position.file = found.number;
       position.offset = offset;
@@ -278,18 +278,48 @@ Result<void> JournalReplay::take_flush(Found& found, std::uint64_t offset, const
       position.entry_type = record.type;
       const auto of_group = std::ranges::find(proofs_, record.group, &JournalProof::group);
       if (of_group != proofs_.end() && of_group->entries_from.lies_behind(position)) continue;
-      index_.put(record.group, record.index, position, 0);
-      for (std::size_t i = 0; i < proofs_.size(); ++i) {
-        const JournalProof& proof = proofs_[i];
-        if (proof.group == record.group && proof.index == record.index && proof.position.file == position.file &&
-            proof.position.offset == position.offset) {
-          proven_[i] = true;
-        }
-      }
-      visitor_.on_entry({record.group, record.index, record.term, record.type}, share_part(flush, (*view)->payload),
-                        position);
+      const JournalEntry entry{record.group, record.index, record.term, record.type};
+      if (record.kind == JournalRecordKind::entry)
+        take_entry(entry, share_part(flush, (*view)->payload), position);
+      else if (auto taken = take_carried(entry, position, record.kind == JournalRecordKind::last_carried); !taken)
+        return taken;
     }
   }
+}
+
+void JournalReplay::take_entry(const JournalEntry& entry, const SharedBytes& payload, const JournalPosition& position) {
+  if (!carried_.empty() && carried_.back().first.group == entry.group) carried_.clear();
+  index_.put(entry.group, entry.index, position, 0);
+  for (std::size_t i = 0; i < proofs_.size(); ++i) {
+    const JournalProof& proof = proofs_[i];
+    if (proof.group == entry.group && proof.index == entry.index && proof.position.file == position.file &&
+        proof.position.offset == position.offset) {
+      proven_[i] = true;
+    }
+  }
+  visitor_.on_entry(entry, payload, position);
+}
+
+/// The payloads are read a second time, because they may not fit in memory together.
+Result<void> JournalReplay::take_carried(const JournalEntry& entry, const JournalPosition& position, bool is_last) {
+  if (!carried_.empty() &&
+      (carried_.back().first.group != entry.group || carried_.back().first.index.next() != entry.index))
+    carried_.clear();
+  carried_.emplace_back(entry, position);
+  if (!is_last) return {};
+  std::unique_ptr<FileWindow> window;
+  std::uint64_t number = 0;
+  for (const auto& [each, place] : std::exchange(carried_, {})) {
+    const Found& found = files_.at(place.file);
+    if (std::exchange(number, place.file) != place.file)
+      window = std::make_unique<FileWindow>(disk_, *found.file, found.size);
+    const std::size_t size = std::size_t{place.payload_offset} + place.payload_bytes;
+    const auto flush = window->at(place.offset, size);
+    if (!flush) return fail(flush.error());
+    if (flush->size() < size) return corrupt(found, place.offset, "the file has become shorter");
+    take_entry(each, share_part(*flush, flush->span().subspan(place.payload_offset)), place);
+  }
+  return {};
 }
 
 /// Handles an invalid flush at `offset` of file `at`. Fails if anything behind it proves that it was once durable.

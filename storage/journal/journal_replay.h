@@ -22,6 +22,8 @@
 // caches. If a failed sync ended the process, Linux may count pages as written that never were, and another sync
 // proves nothing. So the flushes that no synced_through covers, a few at most, are written again with the same bytes.
 //
+// An entry replaces all that follow it, so carried entries count only when the last of them is there.
+//
 // Votes come from the records and from the tables of all headers of the chain. A table may be older
 // than records before it, so it counts only where it has a newer term, or a vote where there was none.
 // Owner: Journal.
@@ -83,6 +85,8 @@ class JournalReplay {
   Result<bool> begins_with_next_flush(Found& found);
   Result<void> take_flush(Found& found, std::uint64_t offset, const JournalFlushHeader& header,
                           const SharedBytes& flush);
+  void take_entry(const JournalEntry& entry, const SharedBytes& payload, const JournalPosition& position);
+  Result<void> take_carried(const JournalEntry& entry, const JournalPosition& position, bool is_last);
   Result<void> look_on(std::size_t at, FileWindow& window, std::uint64_t offset, const std::string& why);
   Result<void> look_through(std::size_t at, FileWindow& window, std::uint64_t from, Missing& missing);
   Result<void> check_proofs() const;
@@ -113,6 +117,7 @@ class JournalReplay {
   };
   std::deque<Doubtful> doubtful_;  ///< replayed flushes that no synced_through covers
   std::vector<bool> proven_;
+  std::vector<std::pair<JournalEntry, JournalPosition>> carried_;  ///< the entries of a carry that has not ended yet
 };
 
 }  // namespace sluice::storage

@@ -111,6 +111,14 @@ std::byte* JournalWriter::append_record(const JournalRecord& record) {
   return at + kRecordHeaderBytes;
 }
 
+JournalPosition JournalWriter::next_position(std::size_t payload_bytes, std::uint8_t type) const {
+  return {.file = filling_->file->number,
+          .offset = filling_->offset,
+          .payload_offset = static_cast<std::uint32_t>(filling_->used + kRecordHeaderBytes),
+          .payload_bytes = static_cast<std::uint32_t>(payload_bytes),
+          .entry_type = type};
+}
+
 Result<Journal::Appended> JournalWriter::append_entry(const JournalEntry& entry, const SharedBytes& payload,
                                                       ReservationId reserved) {
   CHECK(entry.index.value > 0 && index_.follows(entry.group, entry.index), "an entry behind a gap");
@@ -123,12 +131,8 @@ Result<Journal::Appended> JournalWriter::append_entry(const JournalEntry& entry,
   } else if (auto room = make_room(payload.size()); !room) {
     return fail(std::move(room.error()));
   }
-  JournalPosition position;
-  position.file = filling_->file->number;
-  position.offset = filling_->offset;
-  position.payload_offset = static_cast<std::uint32_t>(filling_->used + kRecordHeaderBytes);
-  position.payload_bytes = static_cast<std::uint32_t>(payload.size());
-  position.entry_type = entry.type;
+  const JournalPosition position = next_position(payload.size(), entry.type);
+  entry_bytes_ += record_span(payload.size());
   std::byte* at = append_record(
       {JournalRecordKind::entry, entry.type, entry.group, entry.index, entry.term, NodeId(), position.payload_bytes});
   if (!in_place && !payload.empty()) std::memcpy(at, payload.data(), payload.size());
@@ -137,6 +141,17 @@ Result<Journal::Appended> JournalWriter::append_entry(const JournalEntry& entry,
   index_.put(entry.group, entry.index, position, last_record_);
   return Journal::Appended{last_record_,
                            SharedBytes(filling_->region.owner, {at, payload.size()}, filling_->region.charge)};
+}
+
+Result<std::uint64_t> JournalWriter::append_carried(ByteSpan original, bool is_last) {
+  JournalRecord record = decode_record(original.data());
+  record.kind = is_last ? JournalRecordKind::last_carried : JournalRecordKind::carried;
+  if (auto room = make_room(record.payload_bytes); !room) return fail(std::move(room.error()));
+  filling_->last_record = ++last_record_;
+  filling_->entries.emplace_back(record.group, record.index);
+  index_.put_carried(next_position(record.payload_bytes, record.type), last_record_);
+  std::ranges::copy(original.subspan(kRecordHeaderBytes), append_record(record));
+  return last_record_;
 }
 
 Result<std::uint64_t> JournalWriter::append_vote(const JournalVote& vote) {

@@ -41,6 +41,8 @@ class JournalWriter {
   Result<Journal::Reservation> borrow(std::size_t size);
   Result<Journal::Appended> append_entry(const JournalEntry& entry, const SharedBytes& payload, ReservationId reserved);
   Result<std::uint64_t> append_vote(const JournalVote& vote);
+  /// `original` is the record of JournalIndex::next_to_carry(), with its header.
+  Result<std::uint64_t> append_carried(ByteSpan original, bool is_last);
   void flush();
   void mark_idle();
   std::size_t flushes_waiting() const { return sealed_.size(); }
@@ -64,6 +66,9 @@ class JournalWriter {
   JournalMark durable_end() const { return durable_end_; }
   bool broken() const { return broken_; }
   std::uint64_t last_record() const { return last_record_; }
+  std::uint64_t durable_record() const { return durable_record_; }
+  /// The size of all entries so far, without the carried ones.
+  std::uint64_t entry_bytes() const { return entry_bytes_; }
   /// The size that the flush being filled takes in the file so far.
   std::uint64_t filling_bytes() const { return filling_ ? flush_span(filling_->payload_bytes()) : 0; }
   void trim_memory();
@@ -109,6 +114,7 @@ class JournalWriter {
   void forget_empty();
   Result<void> open_flush(std::size_t least);
   std::byte* append_record(const JournalRecord& record);
+  JournalPosition next_position(std::size_t payload_bytes, std::uint8_t type) const;
   void seal();
   void pump();
   void start_write(const FlushPtr& flush);
@@ -150,6 +156,7 @@ class JournalWriter {
   std::uint64_t durable_sequence_ = 0;  ///< all flushes up to this one are durable
   std::uint64_t last_record_ = 0;
   std::uint64_t durable_record_ = 0;
+  std::uint64_t entry_bytes_ = 0;
   JournalMark durable_end_;
   bool last_was_marker_ = false;
   bool broken_ = false;

@@ -51,6 +51,8 @@ inline constexpr std::uint32_t kLevelOfGrowthFences = 3;
 inline constexpr std::uint32_t kLevelOfRouteTurns = 3;
 /// From this level on, `_auth` may have the rows that is_wide_issuer_row() names.
 inline constexpr std::uint32_t kLevelOfWideIssuers = 3;
+/// From this level on, journals may have carried entries.
+inline constexpr std::uint32_t kLevelOfCarrying = 3;
 
 /// Whether a program of level `own` can be a member. A cluster's level of 0 is not known yet. Errors: unsupported.
 Result<void> check_level(std::uint32_t cluster, std::uint32_t own);

@@ -197,6 +197,7 @@ class ShardMachine : public ApplyObserver {
   }
 
   // ApplyObserver
+  bool allows_carrying() const override { return carrying; }
   bool allows_repairs() const override { return repairs; }
   void partition_changed(const PartitionId&, bool gone) override { gone_seen |= gone; }
   void table_row_changed(const std::string&, const std::string& key, const std::optional<std::string>& value,
@@ -213,6 +214,7 @@ class ShardMachine : public ApplyObserver {
   std::optional<Error> fatal_error;
   bool gone_seen = false;
   bool repairs = true;
+  bool carrying = true;
   std::vector<RaftGroupId> groups{RaftGroupId(0), kGroup};  ///< of the next life
   // Of the next life.
   NodeId node{1};

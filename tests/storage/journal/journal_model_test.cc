@@ -1,4 +1,4 @@
-// The journal against a model, over random seeds: random appends, indexes that truncate, votes, releases, recycled
+// The journal against a model, over random seeds: random appends, indexes that truncate, votes, releases, carries, recycled
 // files, disk errors, kills, and flipped bits. Crashes tear writes and lose unsynced data, and some happen during
 // recovery. After each crash, everything that was reported durable must exist, and the log must be a prefix of the
 // appended entries. Only after flipped bits may recovery refuse instead. SLUICE_SIM_SEEDS is the number of seeds (200);
@@ -65,6 +65,8 @@ class Model {
   }
 
   void step() {
+    if (random_.one_in(10)) world_.journal->begin_carry(random_group());
+    if (random_.one_in(2)) world_.journal->continue_carry();
     switch (random_.below(12)) {
       case 0:
       case 1:
