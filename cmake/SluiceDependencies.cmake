@@ -101,6 +101,7 @@ if(SLUICE_BROKER)
   sluice_find_module(PROMETHEUS prometheus-cpp-core "prometheus-cpp-dev - prometheus-cpp")
   # It must be the flavour with OpenSSL, because it shares our CAs.
   sluice_find_files(libcurl "libcurl4-openssl-dev libcurl-devel libcurl" curl/curl.h curl)
+  sluice_find_files(pugixml "libpugixml-dev pugixml-devel pugixml" pugixml.hpp pugixml)
   if(PKG_CONFIG_FOUND)
     pkg_check_modules(RAFT QUIET IMPORTED_TARGET raft=0.22.1)
   endif()

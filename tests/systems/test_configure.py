@@ -65,7 +65,7 @@ class Configure(unittest.TestCase):
 
     def test_the_command_line_needs_none_of_the_brokers_libraries(self) -> None:
         self.cmake("-DSLUICE_BROKER=OFF", "-DSLUICE_CLI=ON")
-        self.assertEqual(self.mentions(r"build sluiced?:|lib(?:raft|uring|ldns|curl|prometheus|protobuf)|-lsluice_\w+"), {"build sluice:"})
+        self.assertEqual(self.mentions(r"build sluiced?:|lib(?:raft|uring|ldns|curl|pugixml|prometheus|protobuf)|-lsluice_\w+"), {"build sluice:"})
 
     def test_a_clang_and_an_llhttp_in_a_folder_of_the_user_are_taken(self) -> None:
         for name in ("lib/libllhttp.so", "include/llhttp.h"):

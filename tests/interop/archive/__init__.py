@@ -1,0 +1,1 @@
+"""The archive against real servers of S3: `./dev interop archive`."""

@@ -1,0 +1,6 @@
+if(NOT SLUICE_BROKER)
+  return()
+endif()
+sluice_test(s3_test FILES *_test.cc DEPENDS sluice_s3)
+sluice_program(s3_driver FILES driver.cc DEPENDS sluice_s3)
+add_dependencies(quick_test_programs s3_driver)
