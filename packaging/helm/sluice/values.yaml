@@ -48,6 +48,23 @@ tls:
   # More names by which clients and browsers reach the nodes. The chart adds those of its services.
   names: []
 
+# The archive is the cluster's backup. docs/operate/s3.md explains the first three values.
+archive:
+  # s3://BUCKET/PREFIX, or a shared folder from extraVolumeMounts. Empty: there is no archive.
+  url: ""
+  endpoint: ""
+  region: ""
+  # The secret with the output of `openssl rand -hex 32`. Keep a copy elsewhere, because a restore needs it.
+  key:
+    existingSecret: ""
+    key: key
+  # A secret with a file in AWS's format. A web identity needs serviceAccount.annotations instead.
+  credentials:
+    existingSecret: ""
+    key: credentials
+  # A point of the archive. While this is set, NO NODE RUNS, and a Job restores the point to the first node's empty volume.
+  restore: ""
+
 # The settings of docs/reference/settings.md, nested or with dots. A change restarts one pod after the other.
 #   topics.auto_create: false
 #   memory: {budget_bytes: 2GiB}
@@ -118,6 +135,7 @@ securityContext:
 serviceAccount:
   create: true
   name: ""
+  # For example {eks.amazonaws.com/role-arn: ARN}, which gives the archive a web identity.
   annotations: {}
 
 # NAME-client leads to the ready nodes, at 9092 (Kafka) and 4150. Clients then connect to each node by its own name.

@@ -3,7 +3,7 @@ import copy
 
 import yaml
 
-from helm.chart import CHART, EVERYTHING, HERE, IMAGE, etcd, helm_3, kubectl, kubernetes
+from helm.chart import ARCHIVE, CHART, EVERYTHING, HERE, IMAGE, etcd, helm_3, kubectl, kubernetes
 from helm.control_plane import KubernetesTest
 
 
@@ -48,6 +48,16 @@ class Admission(KubernetesTest):
         self.refused('storage.size was "1024Gi".*--cascade=orphan', *upgrade, "--set=replicas=4,storage.size=2Ti")
         self.ok(*upgrade, "--set=shrinkTo=3")
         self.assertEqual([one["spec"]["replicas"] for one in self.admitted("123")], [3])
+
+    def test_a_restore_makes_or_takes_the_first_claim_and_leaves_it_to_the_nodes(self):
+        self.api.create("persistentvolumeclaims", {"metadata": {"name": "data-old-sluice-0"},
+                                                   "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}})
+        for release in ("new", "old"):
+            for point in ("mistyped", "point", ""):
+                self.ok("helm", "upgrade", "--install", release, CHART, IMAGE, ARCHIVE, f"--set=archive.restore={point}")
+                self.assertEqual([self.offer_pod(job)[0] for job in self.api.items("jobs", "batch").values()], [201] if point else [])
+                self.assertEqual(len(self.admitted(release)), 0 if point else 1)
+                self.assertNotIn("deletionTimestamp", self.api.items("persistentvolumeclaims")[f"data-{release}-sluice-0"]["metadata"])
 
     def test_the_longest_name_of_a_release(self):
         release = "1.x".ljust(53, "x")

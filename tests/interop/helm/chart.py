@@ -16,6 +16,7 @@ ROOT = HERE.parents[2]
 CHART = ROOT / "packaging/helm/sluice"
 IMAGE = "--set=image.repository=registry.example/sluice"
 EVERYTHING = f"--values={HERE / 'everything.yaml'}"
+ARCHIVE = "--set=archive.url=s3://acme/sluice,archive.key.existingSecret=archive"
 LIMIT_S = 150
 
 

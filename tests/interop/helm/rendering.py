@@ -3,7 +3,7 @@ import re
 
 import yaml
 
-from helm.chart import CHART, EVERYTHING, HERE, IMAGE, ROOT, ChartTest, expand, helm_3, image_says, programs
+from helm.chart import ARCHIVE, CHART, EVERYTHING, HERE, IMAGE, ROOT, ChartTest, expand, helm_3, image_says, programs
 
 NODES, GATEWAYS = ("StatefulSet", "sluice"), ("Deployment", "sluice-gateway")
 REFUSALS = {
@@ -18,6 +18,9 @@ REFUSALS = {
     "auth.guarded=null": "guarded",
     "gateway.enabled=true": "sluice auth user add front",
     "auth.guarded=false,gateway.enabled=true,gateway.ingress.enabled=true": "hosts is empty",
+    "archive.url=s3://acme": "needs archive.key.existingSecret",
+    "archive.restore=point": "archive.url is empty",
+    "settings.archive.url=s3://acme": "use the value archive.url",
     "settings.cluster.join=a": "use the value replicas",
     "settings.kafka.listen=:1": "sets kafka.listen itself",
     "settings.logLevel=info": "is no setting",
@@ -64,6 +67,33 @@ class Rendering(ChartTest):
             self.assertIn(f"--set={setting}", words)
         (self.scratch / "key").write_text("k" * 32)
         self.ok(programs() / "sluiced", *words, "--set=cluster.key_file=key", "--set=data_dir=data", "--check-config")
+
+    def test_the_settings_of_the_archive_lead_to_its_secrets(self):
+        self.assertNotIn("archive", str(self.render(values="archive: null")) + str(self.render()))
+        objects = self.render(ARCHIVE, values="""{archive: {endpoint: "https://s3.example", region: eu, credentials: {existingSecret: s3, key: aws}},
+                                                  serviceAccount: {annotations: {eks.amazonaws.com/role-arn: role}}}""")
+        self.assertEqual(objects["ServiceAccount", "sluice"]["metadata"]["annotations"], {"eks.amazonaws.com/role-arn": "role"})
+        pod = pod_of(objects[NODES])
+        mounts = {one["name"]: one["mountPath"] for one in pod["containers"][0]["volumeMounts"]}
+        files = {(one["secret"]["secretName"], item["key"]): f"{mounts[one['name']]}/{item['path']}"
+                 for one in pod["volumes"] if "secret" in one for item in one["secret"]["items"]}
+        for setting in ("url=s3://acme/sluice", "endpoint=https://s3.example", "region=eu", f"key_file={files['archive', 'key']}",
+                        f"credentials={files['s3', 'aws']}"):
+            self.assertIn(f"--set=archive.{setting}", pod["containers"][0]["args"])
+
+    def test_a_restore_runs_in_place_of_the_nodes_and_with_their_settings(self):
+        for replicas, count in ((1, []), (5, ["--nodes", "5"])):
+            flags = (EVERYTHING, ARCHIVE, f"--set=replicas={replicas}")
+            nodes, objects = self.render(*flags)[NODES], self.render(*flags, "--set=archive.restore=point")
+            self.assertNotIn(NODES, objects)
+            [pod] = [pod_of(one) for one in objects.values() if one["kind"] == "Job"]
+            job, node = pod["containers"][0], pod_of(nodes)["containers"][0]
+            self.assertEqual(job["command"] + job["args"], ["sluiced", "recover", "--archive", "--at", "point", *count, "--yes", *node["args"]])
+            self.assertEqual(job["env"], [{"name": "POD", "value": "sluice-0"}, *node["env"][1:]])
+            self.assertEqual(job["volumeMounts"], node["volumeMounts"])
+            self.assertNotIn("livenessProbe", job)
+            self.assertEqual(pod["volumes"], [{"name": "data", "persistentVolumeClaim": {"claimName": "data-sluice-0"}}, *pod_of(nodes)["volumes"]])
+            self.assertEqual(objects["PersistentVolumeClaim", "data-sluice-0"]["spec"], nodes["spec"]["volumeClaimTemplates"][0]["spec"])
 
     def test_growth_beyond_three_restarts_no_pod(self):
         self.assertEqual(*(self.render(f"--set=replicas={count}")[NODES]["spec"]["template"] for count in (3, 64)))

@@ -11,6 +11,14 @@
 {{- if or (lt $replicas 1) (eq $replicas 2) (gt $replicas 64) }}
   {{- fail (printf "replicas is %d. Use 1, or 3 to 64: a failover needs three nodes" $replicas) }}
 {{- end }}
+{{- with .Values.archive }}
+  {{- if and .url (not (.key).existingSecret) }}
+    {{- fail "archive.url needs archive.key.existingSecret. Name a secret with the output of `openssl rand -hex 32`, and keep a copy outside of Kubernetes" }}
+  {{- end }}
+  {{- if and (not .url) (or .restore .endpoint .region (.key).existingSecret (.credentials).existingSecret) }}
+    {{- fail "archive.url is empty, and the other values of archive need it. Set it to s3://BUCKET/PREFIX" }}
+  {{- end }}
+{{- end }}
 {{- $gateway := .Values.gateway }}
 {{- if and $gateway.enabled .Values.auth.guarded (not $gateway.login.existingSecret) }}
   {{- fail "gateway.login.existingSecret is required in a guarded cluster. Name a secret whose key front.line has the output of `sluice auth user add front --gateway sluice-gateway`. The gateways wait until it exists" }}
@@ -31,7 +39,7 @@
 {{/* The installed StatefulSet can only cause a refusal. It never changes the output, so `helm template` gives the same objects. */}}
 {{- define "sluice.checkUpgrade" -}}
 {{- $name := include "sluice.name" . }}
-{{- with and .Release.IsUpgrade (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) }}
+{{- with and .Release.IsUpgrade (not (.Values.archive).restore) (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) }}
   {{- $replicas := int $.Values.replicas }}
   {{- if and (lt $replicas (int .spec.replicas)) (ne $replicas (int $.Values.shrinkTo)) }}
     {{- fail (printf "replicas would fall from %d to %d, and partitions could lose their majority. Run `sluice node remove` for each pod that goes, and then add --set shrinkTo=%d (docs/operate/kubernetes-changes.md)" (int .spec.replicas) $replicas $replicas) }}

@@ -1,4 +1,4 @@
-{{/* Names and labels. A "part" is a dict of root, component ("node" or "gateway"), name, and the values of its pods. */}}
+{{/* Names and labels. A "part" is a dict of root, component ("node", "gateway" or "restore"), name, and the values of its pods. */}}
 
 {{/*
 A StatefulSet with more than 52 characters gets no pods. A service's name starts with a letter, and has no dot.

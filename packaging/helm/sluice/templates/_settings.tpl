@@ -60,13 +60,20 @@
 {{- if .Values.zoneFieldPath }}{{ $_ := set $own "cluster.zone" "$(ZONE)" }}{{ end }}
 {{- if .Values.auth.firstAdmin.existingSecret }}{{ $_ := set $own "auth.first_admin" "/run/secrets/admin/admin" }}{{ end }}
 {{- if .Values.tls.existingSecret }}{{ $_ := merge $own (dict "tls.cert" "/run/secrets/tls/tls.crt" "tls.key" "/run/secrets/tls/tls.key") }}{{ end }}
+{{- with .Values.archive }}
+  {{- range $setting, $value := pick . "url" "endpoint" "region" }}
+    {{- if $value }}{{ $_ := replace "$" "$$" $value | set $own (print "archive." $setting) }}{{ end }}
+  {{- end }}
+  {{- if (.key).existingSecret }}{{ $_ := set $own "archive.key_file" "/run/secrets/archive-key/key" }}{{ end }}
+  {{- if (.credentials).existingSecret }}{{ $_ := set $own "archive.credentials" "/run/secrets/archive-credentials/credentials" }}{{ end }}
+{{- end }}
 
 {{- $given := dict }}
 {{- include "sluice.flatten" (dict "from" .Values.settings "into" $given "prefix" "") }}
 {{- $instead := dict
       "data_dir" "storage" "http.listen" "http.service" "kafka.advertise" "external.domain" "native.advertise" "external.domain"
       "peer.advertise" "clusterDomain" "cluster.join" "replicas" "cluster.key_file" "clusterKey" "cluster.zone" "zoneFieldPath"
-      "auth.new_directory" "auth.guarded" "tls.names" "tls.names" }}
+      "auth.new_directory" "auth.guarded" "tls.names" "tls.names" "archive.url" "archive.url" "archive.key_file" "archive.key" }}
 {{- range $setting, $_ := $given }}
   {{- if or (hasKey $own $setting) (hasKey $instead $setting) }}
     {{- $cure := hasKey $instead $setting | ternary (print ", and use the value " (get $instead $setting)) "" }}

@@ -1,6 +1,7 @@
 {{- include "sluice.checkValues" . }}
 {{- include "sluice.checkUpgrade" . }}
-{{- $part := dict "root" . "component" "node" "name" (include "sluice.name" .) "values" .Values -}}
+{{- $part := dict "root" . "component" "node" "name" (include "sluice.name" .) "values" .Values }}
+{{- if not (.Values.archive).restore }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -32,15 +33,7 @@ spec:
             {{- include "sluice.nodeArgs" . | nindent 12 }}
           env:
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
-            {{- with .Values.zoneFieldPath }}
-            - {name: ZONE, valueFrom: {fieldRef: {fieldPath: {{ quote . }}}}}
-            {{- end }}
-            # Under `kubectl exec`, `sluice` uses the admin socket, and keeps logins out of the data directory.
-            - {name: SLUICE_BROKER, value: /var/lib/sluice}
-            - {name: HOME, value: /tmp}
-            {{- with .Values.extraEnv }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
+            {{- include "sluice.nodeEnv" . | trim | nindent 12 }}
           ports:
             - {name: kafka, containerPort: 9092}
             - {name: native, containerPort: 4150}
@@ -48,38 +41,9 @@ spec:
             - {name: peer, containerPort: 4152}
             - {name: web, containerPort: 8500}
           volumeMounts:
-            - {name: data, mountPath: /var/lib/sluice}
-            - {name: tmp, mountPath: /tmp}
-            - {name: cluster, mountPath: /run/secrets/cluster, readOnly: true}
-            {{- if .Values.auth.firstAdmin.existingSecret }}
-            - {name: admin, mountPath: /run/secrets/admin, readOnly: true}
-            {{- end }}
-            {{- if .Values.tls.existingSecret }}
-            - {name: tls, mountPath: /run/secrets/tls, readOnly: true}
-            {{- end }}
-            {{- with .Values.extraVolumeMounts }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
+            {{- include "sluice.nodeMounts" . | trim | nindent 12 }}
       volumes:
-        - {name: tmp, emptyDir: {}}
-        - name: cluster
-          secret:
-            secretName: {{ include "sluice.keySecret" . | quote }}
-            defaultMode: 288  # 0440
-            items: [{key: {{ quote .Values.clusterKey.key }}, path: key}]
-        {{- with .Values.auth.firstAdmin.existingSecret }}
-        - name: admin
-          secret:
-            secretName: {{ quote . }}
-            defaultMode: 288
-            items: [{key: {{ quote $.Values.auth.firstAdmin.key }}, path: admin}]
-        {{- end }}
-        {{- with .Values.tls.existingSecret }}
-        - {name: tls, secret: {secretName: {{ quote . }}, defaultMode: 288}}
-        {{- end }}
-        {{- with .Values.extraVolumes }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+        {{- include "sluice.nodeVolumes" . | trim | nindent 8 }}
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim
@@ -91,15 +55,10 @@ spec:
         {{- end }}
         {{- end }}
       spec:
-        accessModes: [{{ .Values.storage.accessMode }}]
-        {{- with .Values.storage.className }}
-        storageClassName: {{ eq . "-" | ternary "" . | quote }}
-        {{- end }}
-        resources:
-          requests:
-            storage: {{ .Values.storage.size }}
+        {{- include "sluice.claimSpec" . | trim | nindent 8 }}
 {{- include "sluice.budget" $part }}
 {{- include "sluice.monitor" $part }}
+{{- end }}
 {{- if .Values.serviceAccount.create }}
 ---
 apiVersion: v1
