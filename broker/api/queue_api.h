@@ -55,6 +55,8 @@ struct JobName {
   std::string topic;
   PartitionIndex partition;
   Offset offset;
+  /// It makes a reset() a restore. These ascending jobs below `offset` are not finished.
+  std::optional<std::vector<SavedJob>> saved = {};
 };
 struct NamedJob {
   std::string topic;

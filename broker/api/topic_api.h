@@ -32,6 +32,7 @@ struct CreateTopicRequest {
   RowAttributes attributes = {};      ///< for the history. A listener may give a comment; the broker adds the caller
   std::string limited_user = {};      ///< the gate sets it to Login::holder() if the caller has a limit on partitions
   std::uint32_t most_log_topics = 0;  ///< it is refused if the cluster has so many topics of logs; 0 = no limit
+  bool restores = false;              ///< the topic will get the records of a backup
 };
 struct CreateTopicResult {
   std::optional<Error> error;

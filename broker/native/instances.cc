@@ -81,6 +81,7 @@ void fill_instance(const Instance& instance, native::pb::Instance& into) {
   into.set_version(instance.version);
   into.set_state(told_state(instance.state()));
   into.set_weight(instance.weight);
+  into.set_external(instance.external);
   into.set_drain_reason(instance.drain.value_or(instance.node_drains ? "its node is in maintenance" : ""));
   for (const std::string& tag : instance.tags) into.add_tags(tag);
   for (const auto& [key, value] : instance.meta) {
@@ -99,9 +100,10 @@ void fill_instance(const Instance& instance, native::pb::Instance& into) {
     check.set_id(one.id);
     check.set_by(std::string(name_of(one.by)));
     check.set_status(std::string(name_of(one.status)));
-    if (is_probe(one.by))
-      check.set_target(host_port_text(one.probe.address, one.probe.port) +
-                       (one.by == CheckKind::http || one.probe.path != "/" ? one.probe.path : ""));
+    if (!is_probe(one.by)) continue;
+    check.set_interval_ms(static_cast<std::uint64_t>(one.period.count()));
+    check.set_target(host_port_text(one.probe.address, one.probe.port) +
+                     (one.by == CheckKind::http || one.probe.path != "/" ? one.probe.path : ""));
   }
   if (instance.node_status == CheckStatus::passing) return;
   auto& of_node = *into.add_checks();

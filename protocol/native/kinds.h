@@ -39,6 +39,7 @@ inline constexpr std::uint64_t kFeatureRollouts = 2097152;        ///< a Route h
 inline constexpr std::uint64_t kFeatureMesh = 4194304;            ///< the node has the mesh's CA, and tells callers
 inline constexpr std::uint64_t kFeaturePolicies = 8388608;        ///< `_discovery` takes rows `policy/SERVICE`
 inline constexpr std::uint64_t kFeatureRetries = 16777216;        ///< REDRIVE_JOBS takes `retries`
+inline constexpr std::uint64_t kFeatureSavedJobs = 33554432;      ///< EDIT_QUEUE takes `restore`
 
 enum class FrameKind : std::uint16_t {
   hello = 1,

@@ -75,14 +75,6 @@ std::optional<std::int64_t> due_time_of(const RecordView& record) {
   return std::min(due_ms, kLatestMs);
 }
 
-/// FNV-1a. Two keys with the same hash only share their line.
-std::uint64_t job_key_of(ByteSpan key) {
-  std::uint64_t hash = 0xcbf29ce484222325ULL;
-  for (const std::byte byte : key.first(std::min(key.size(), kMostHashedKeyBytes)))
-    hash = (hash ^ static_cast<std::uint64_t>(byte)) * 0x100000001b3ULL;
-  return std::max<std::uint64_t>(hash, 1);
-}
-
 JobIntake::JobIntake(JobBoard& board, JobLeases& leases, const QueueOptions& options, std::uint64_t wanted,
                      const JobTime& now)
     : board_(board), leases_(leases), options_(options), wanted_(wanted), now_(now), next_(board.state().next) {}

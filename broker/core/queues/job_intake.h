@@ -10,6 +10,7 @@
 
 #include "broker/core/queues/job_leases.h"
 #include "protocol/base/record_batch.h"
+#include "protocol/platform/job_key.h"
 
 namespace sluice::broker {
 
@@ -26,11 +27,6 @@ bool may_read_ahead(const JobBoard& board);
 
 /// Returns the time in the record's last header kDueHeader, or 0 without one; nullopt: the header is malformed.
 std::optional<std::int64_t> due_time_of(const RecordView& record);
-
-/// The hash is stored, so it must never change. It is not 0.
-std::uint64_t job_key_of(ByteSpan key);
-/// job_key_of() looks at no more of a key, so a leader need not keep a huge one in memory.
-inline constexpr std::size_t kMostHashedKeyBytes = 1U << 20;
 
 class JobIntake {
  public:

@@ -34,10 +34,21 @@ struct JobPeek {
   std::string cursor = {};             ///< of the page before; empty: the first page
   std::uint32_t most_jobs = 100;       ///< a page has at most 1,000
   std::size_t most_bytes = 1U << 20;   ///< of records, and at most this default. The last job may exceed it
+  bool without_unread = false;
 };
 struct PeekedJobs {
   std::vector<JobFacts> jobs;
   std::string cursor = {};  ///< printable; empty: no job follows
+};
+
+/// A job of a backup, which a reset opens again.
+struct SavedJob {
+  Offset offset;
+  JobState state = JobState::ready;  ///< each state but waiting and dead counts as ready
+  std::uint32_t attempts = 0;
+  std::int64_t time_ms = 0;
+  std::uint64_t key = 0;
+  std::string reason = {};
 };
 
 struct JobLookup {

@@ -248,6 +248,7 @@ void add_positions(NativeCallPtr call, const std::string& name, native::pb::Grou
                      entry.set_position(part.committed->offset.value);
                      entry.set_committed_ms(part.committed->committed_ms);
                      entry.set_since_ms(part.committed->since_ms);
+                     entry.set_metadata(part.committed->metadata);
                    }
                    native::pb::GroupDescription in_order = group;
                    in_order.mutable_partitions()->Clear();
@@ -334,7 +335,7 @@ void handle_group_commit(NativeCallPtr call) {
   for (const auto& part : asked->parts()) {
     const auto offset = native::to_offset(part.offset());
     if (!offset) return call->fail(offset.error());
-    commit.parts.push_back({part.topic(), PartitionIndex(part.partition()), *offset, LeaderEpoch(-1), {}});
+    commit.parts.push_back({part.topic(), PartitionIndex(part.partition()), *offset, LeaderEpoch(-1), part.metadata()});
     if (part.topic_id().empty()) continue;
     const auto id = native::to_topic_id(part.topic_id());
     if (!id) return call->fail(id.error());

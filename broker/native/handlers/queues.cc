@@ -148,6 +148,35 @@ ChosenJobs chosen_by(const Question& asked, JobChoice::States states) {
   return {asked.queue(), states, asked.has_job() ? std::optional(name_of(asked.job())) : std::nullopt};
 }
 
+Result<JobName> saved_jobs_of(const wire::EditQueue& asked) {
+  constexpr int kMostSavedJobs = 5'000;
+  const wire::SavedJobs& all = asked.restore();
+  if (asked.create() || asked.validate_only() || asked.changes_size() + asked.attach_size() + asked.detach_size() != 0)
+    return fail(Errc::invalid_argument, "EDIT_QUEUE takes no other change beside `restore`");
+  if (all.jobs_size() > kMostSavedJobs) return fail(Errc::invalid_argument, "a partition takes up to 5,000 saved jobs");
+  JobName part{all.topic(), PartitionIndex(all.partition()), Offset(all.next_offset())};
+  std::vector<SavedJob>& saved = part.saved.emplace();
+  for (std::int64_t before = -1; const auto& job : all.jobs()) {
+    const auto state = listed_job_state(job.state());
+    if (!state || job.offset() <= before || job.offset() >= all.next_offset())
+      return fail(Errc::invalid_argument, "saved jobs need a state, and ascending offsets below `next_offset`");
+    before = job.offset();
+    saved.push_back({Offset(job.offset()), *state, job.attempts(), job.time_ms(), job.key_hash(), job.reason()});
+  }
+  return part;
+}
+
+void restore_jobs(NativeCallPtr call, const wire::EditQueue& asked) {
+  auto part = saved_jobs_of(asked);
+  if (!part) return call->fail(part.error());
+  Asking to(std::move(call));
+  auto answer = to.answer<void>(FrameKind::queue_edited, [] { return wire::QueueEdited(); });
+  to.queues.reset(to.caller, asked.queue(), {std::move(*part)},
+                  [answer = std::move(answer)](const Result<std::vector<Result<void>>>& parts) mutable {
+                    answer(parts ? parts->front() : fail(parts.error()));
+                  });
+}
+
 }  // namespace queue_frames
 }  // namespace
 
@@ -155,6 +184,7 @@ void handle_edit_queue(NativeCallPtr call) {
   using enum TopicSettingChange::Operation;
   const auto asked = call->parse_short<native::pb::EditQueue>();
   if (!asked) return;
+  if (asked->has_restore()) return queue_frames::restore_jobs(std::move(call), *asked);
   QueueEdit edit{asked->create() ? QueueEdit::Kind::create : QueueEdit::Kind::alter, asked->queue()};
   for (const auto& change : asked->changes())
     edit.settings.push_back(change.has_value() ? TopicSettingChange{change.name(), set, change.value()}
@@ -207,6 +237,7 @@ void handle_peek_jobs(NativeCallPtr call) {
   if (!asked) return;
   JobPeek peek{listed_job_state(asked->state()), asked->cursor(),
                asked->limit() == 0 ? kMostPeekedJobs : std::min(asked->limit(), kMostPeekedJobs)};
+  peek.without_unread = asked->without_unread();
   if (!peek.state && !asked->state().empty())
     return call->fail(Errc::invalid_argument, "the state is ready, running, waiting, blocked or dead");
   queue_frames::Asking to(std::move(call));

@@ -78,6 +78,7 @@ void handle_create_topic(NativeCallPtr call) {
   for (const native::pb::Setting& setting : asked->settings())
     topic.settings.emplace_back(setting.name(), setting.value());
   topic.validate_only = asked->validate_only();
+  topic.restores = asked->restores();
   topic.most_log_topics = asked->most_log_topics();
   topic.first_offsets.assign(asked->first_offsets().begin(), asked->first_offsets().end());
   const Millis timeout = call->timeout(asked->timeout_ms());

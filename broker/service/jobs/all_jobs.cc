@@ -2,6 +2,7 @@
 // part of the walk waits for its command. It reads and appends nothing, so it works on a full disk.
 #include <algorithm>
 
+#include "broker/core/queues/job_intake.h"
 #include "broker/service/jobs/jobs_step.h"
 
 namespace sluice::broker {
@@ -9,7 +10,7 @@ namespace {
 
 void count_changed(JobsStep& step, std::uint64_t jobs) {
   step.answer.set_changed(step.answer.changed() + jobs);
-  if (!step.question.has_redrive()) step.site.board().count(JobEvent::purged, jobs);
+  if (!step.question.has_redrive() && !step.question.has_after_saved()) step.site.board().count(JobEvent::purged, jobs);
 }
 
 /// Unread offsets count as jobs, because only reading could tell the markers from them.
@@ -20,6 +21,38 @@ void skip_unread(JobsStep& step, Offset next) {
   step.site.board().set_next(next);
 }
 
+void open_saved_job(JobsStep& step, const pb::JobsQuestion::Saved& saved) {
+  constexpr std::int64_t kLatestMs = std::int64_t{1} << 48;
+  JobBoard& board = step.site.board();
+  const OffsetRange range = range_of(Offset(saved.offset()));
+  OpenJob job{.state = static_cast<JobState>(saved.state()),
+              .attempts = std::min<std::uint32_t>(saved.attempts(), INT16_MAX),
+              .time_ms = std::clamp<std::int64_t>(saved.time_ms(), 1, kLatestMs),
+              .key = board.state().rules.per_key != 0 ? saved.key() : 0};
+  if (!saved.reason().empty()) job.reason = job_reason(saved.reason());
+  board.set_next(range.to);
+  // A retry must stay ahead of the later jobs of its key, so it joins the line at once.
+  const bool waits = job.state == JobState::waiting && (job.key == 0 || job.attempts == 0);
+  if (waits || job.state == JobState::dead) return board.put(range, std::move(job));
+  job.time_ms = step.now_ms;
+  board.line_up(range, std::move(job));
+}
+
+/// `next` passes no saved job that is not open. So a reset that ends early loses none.
+void open_saved_jobs(JobsStep& step) {
+  SpoolSite& site = step.site;
+  Offset next = std::min(Offset(step.question.after_saved()), site.partition().end_for(site.state().rules.isolation));
+  for (const auto& saved : step.question.saved()) {
+    const Offset offset(saved.offset());
+    if (offset < site.state().next) continue;
+    if (room_of(site.board(), site.context.options.queues).jobs == 0) next = std::min(next, offset);
+    if (offset >= next) break;
+    open_saved_job(step, saved);
+    site.may_end_command();
+  }
+  site.board().set_next(std::max(next, site.state().next));
+}
+
 /// A reset may go back, so it sets `next` only when no run is left.
 void end_walk(const JobsStepPtr& step) {
   SpoolSite& site = step->site;
@@ -28,6 +61,7 @@ void end_walk(const JobsStepPtr& step) {
     skip_unread(*step, std::clamp(Offset(step->question.reset()), site.partition().start_offset(),
                                   site.partition().end_offset()));
     site.board().set_scanned({});
+    open_saved_jobs(*step);
   }
   --site.walks;
   site.commit([step] { step->finish(); });

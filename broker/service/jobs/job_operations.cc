@@ -103,6 +103,7 @@ void peek_jobs(ServiceContext& context, const JobsAddress& at, const JobPeek& pe
       done(fail(Errc::invalid_argument, "the cursor is none of a page of jobs; begin again without it"));
     });
   if (peek.state) question.mutable_peek()->set_state(static_cast<std::uint32_t>(*peek.state));
+  question.mutable_peek()->set_without_unread(peek.without_unread);
   // One more job shows that another page follows.
   question.mutable_peek()->set_most_jobs(std::clamp(peek.most_jobs, 1U, kMostPeekedJobs) + 1);
   question.mutable_peek()->set_most_bytes(
@@ -157,9 +158,20 @@ void purge_jobs(ServiceContext& context, const JobsAddress& at, const JobChoice&
   change_chosen_jobs(context, at, std::move(question), choice.job, std::move(done));
 }
 
-void reset_jobs(ServiceContext& context, const JobsAddress& at, Offset next, UniqueFunction<void(Result<void>)> done) {
+void reset_jobs(ServiceContext& context, const JobsAddress& at, Offset next,
+                const std::optional<std::vector<SavedJob>>& saved, UniqueFunction<void(Result<void>)> done) {
   pb::JobsQuestion question;
-  question.set_reset(next.value);
+  question.set_reset(!saved || saved->empty() ? next.value : saved->front().offset.value);
+  if (saved) question.set_after_saved(next.value);
+  for (const SavedJob& job : saved.value_or(std::vector<SavedJob>())) {
+    auto& into = *question.add_saved();
+    into.set_offset(job.offset.value);
+    into.set_state(static_cast<std::uint32_t>(job.state));
+    into.set_attempts(job.attempts);
+    into.set_time_ms(job.time_ms);
+    into.set_key(job.key);
+    into.set_reason(job.reason);
+  }
   change_chosen_jobs(context, at, std::move(question), std::nullopt,
                      [done = std::move(done)](const Result<std::uint64_t>& dropped) mutable {
                        done(dropped.map([](std::uint64_t) {}));

@@ -34,7 +34,9 @@ void redrive_jobs(ServiceContext& context, const JobsAddress& at, const JobChoic
 /// Unread jobs are counted by their offsets. Errors: also invalid_argument (the one chosen job is running).
 void purge_jobs(ServiceContext& context, const JobsAddress& at, const JobChoice& choice, JobsCounted done);
 /// Drops all jobs, dead and running ones too. The queue goes on at `next`, or at the nearest offset of the log.
-void reset_jobs(ServiceContext& context, const JobsAddress& at, Offset next, UniqueFunction<void(Result<void>)> done);
+/// Then it opens the `saved` jobs, which lie below `next`. If one has no room, the queue goes on there.
+void reset_jobs(ServiceContext& context, const JobsAddress& at, Offset next,
+                const std::optional<std::vector<SavedJob>>& saved, UniqueFunction<void(Result<void>)> done);
 
 /// Makes this shard answer these requests. ShardServices calls it.
 void add_jobs_handler(ServiceContext& context);

@@ -64,6 +64,7 @@ void show_unread(const std::shared_ptr<UnreadPeek>& peek) {
 }
 
 void peek_unread(const JobsStepPtr& step, Offset from) {
+  if (step->question.peek().without_unread()) return step->finish();
   SpoolSite& site = step->site;
   const Isolation isolation = site.state().rules.isolation;
   from = std::max({from, site.state().next, site.partition().start_offset()});

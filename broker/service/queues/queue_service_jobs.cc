@@ -44,9 +44,10 @@ void reset_enlisted(ServiceContext& context, const QueueDefinition& queue, const
         if (const auto why = refused.find(parts[nth].topic); why != refused.end()) return answer(fail(why->second));
         const auto at = address_of_job(context.view, queue, parts[nth]);
         if (!at) return answer(fail(at.error()));
-        reset_jobs(context, *at, parts[nth].offset, [answer = std::move(answer)](const Result<void>& reset) mutable {
-          answer(reset.map([] { return std::uint64_t{0}; }));
-        });
+        reset_jobs(context, *at, parts[nth].offset, parts[nth].saved,
+                   [answer = std::move(answer)](const Result<void>& reset) mutable {
+                     answer(reset.map([] { return std::uint64_t{0}; }));
+                   });
       },
       [done = std::move(done)](const std::vector<Result<std::uint64_t>>& answers) mutable {
         std::vector<Result<void>> results;

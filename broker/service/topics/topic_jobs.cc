@@ -13,6 +13,7 @@
 #include "broker/service/records/offset_service.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/log.h"
+#include "protocol/platform/recovered_epochs.h"
 
 namespace sluice::broker {
 namespace {
@@ -105,13 +106,28 @@ Result<void> TopicJobs::has_room_for(std::size_t count, std::string_view limited
                           have, most));
 }
 
+std::int64_t TopicJobs::epoch_floor() const { return std::max(epoch_floor_, context_.view.epoch_floor()); }
+
+void TopicJobs::add_epoch_floor(std::vector<TableWrite>& writes) const {
+  if (epoch_floor_ > context_.view.epoch_floor())
+    writes.push_back({std::string(kEpochFloorKey), encode_number_row(epoch_floor_), {}});
+}
+
+/// The floor follows the clock, so no client can use the epochs up. It rises faster than elections raise an epoch. It stays
+/// far below the epochs of a recovery, because that adds its whole leap to them.
+void TopicJobs::raise_epoch_floor() {
+  constexpr std::int64_t kStartOf2025S = 1'735'689'600, kStepS = 10;
+  const std::int64_t steps = (context_.clock.wall() / std::chrono::seconds(1) - kStartOf2025S) / kStepS;
+  epoch_floor_ = std::max(epoch_floor_, std::min<std::int64_t>(steps, kLeastRecoveredEpoch / 2));
+}
+
 Result<std::vector<PartitionPlacement>> TopicJobs::place(std::size_t count, bool internal,
                                                          const std::vector<PartitionPlacement>& present) const {
   if (auto room = has_room_for(count); !room && !internal) return fail(room.error());
   std::vector<PartitionPlacement> placed;
   for (const RaftGroupId group : place_partitions(context_.view, count, present, planned_partitions_)) {
     const auto term = static_cast<std::int64_t>(context_.view.leadership(group).term.value);
-    const std::int64_t base = std::max<std::int64_t>(0, context_.view.epoch_floor() + 1 - term);
+    const std::int64_t base = std::max<std::int64_t>(0, epoch_floor() + 1 - term);
     placed.push_back({group, LeaderEpoch(static_cast<std::int32_t>(base))});
   }
   if (placed.size() < count) return fail(Errc::not_ready, "no group takes partitions yet; retry");
@@ -135,11 +151,12 @@ TopicJobs::JobPtr TopicJobs::begin(Kind kind, TopicInfo topic, std::size_t plann
 void TopicJobs::create(TopicInfo topic, const RowAttributes& attributes, Done done) {
   topic.phase = TopicPhase::creating;
   topic.revision = 0;
-  topic.after_queues = context_.view.queues().newest_revision();
-  topic.after_epoch = context_.view.epoch_floor();
+  topic.after_epoch = epoch_floor();
   const std::size_t planned = topic.partitions.size();
   const JobPtr job = begin(Kind::create, std::move(topic), planned, std::move(done));
-  write(job, {first_row_of(*job, attributes)}, &TopicJobs::send_commands);
+  std::vector<TableWrite> writes{first_row_of(*job, attributes)};
+  add_epoch_floor(writes);
+  write(job, std::move(writes), &TopicJobs::send_commands);
 }
 
 void TopicJobs::change(TopicInfo topic, const RowAttributes& attributes, Done done) {
@@ -231,8 +248,7 @@ void TopicJobs::write_last(const JobPtr& job, const TableWrite& row) {
           context_.shard->replica(kControllerGroup)->table(kClusterTable)->find(key) != nullptr)
         writes.push_back({std::move(key), std::nullopt, {}});
   // Later topics begin above every epoch that clients of a deleted topic may have seen.
-  if (epoch_floor_ > context_.view.epoch_floor())
-    writes.push_back({std::string(kEpochFloorKey), encode_number_row(epoch_floor_), {}});
+  add_epoch_floor(writes);
   tables_.write(kClusterTable, std::move(writes), [this, job, row](Result<std::uint64_t> revision) {
     if (revision) {
       job->topic.revision = *revision;

@@ -41,6 +41,8 @@ class TopicJobs {
 
   /// Checks that the node, and the `limited_user` of a request, may have `count` more partitions. Errors: limit_reached.
   Result<void> has_room_for(std::size_t count, std::string_view limited_user = {}) const;
+  /// Lets later partitions begin above the leader epochs that consumers may know from another installation.
+  void raise_epoch_floor();
   /// Chooses groups and epoch bases for `count` more partitions of a topic that has `present`.
   /// Errors: limit_reached (not for the broker's own topics), not_ready (there is no group yet).
   Result<std::vector<PartitionPlacement>> place(std::size_t count, bool internal = false,
@@ -60,6 +62,9 @@ class TopicJobs {
   void resume();
 
  private:
+  std::int64_t epoch_floor() const;
+  void add_epoch_floor(std::vector<TableWrite>& writes) const;
+
   enum class Kind : std::uint8_t { create, change, remove, command };
   struct Job {
     Kind kind = Kind::create;
@@ -101,7 +106,7 @@ class TopicJobs {
   ServiceContext& context_;
   TableClient& tables_;
   std::size_t planned_partitions_ = 0;  ///< placed, but not in the view yet
-  std::int64_t epoch_floor_ = 0;        ///< the highest epoch of the partitions that jobs have deleted
+  std::int64_t epoch_floor_ = 0;        ///< as deletions and restores have raised it; the view may lag
   std::map<std::string, std::size_t, std::less<>>
       working_;  ///< topics with a job under way, and their planned partitions
   std::map<std::string, std::deque<UniqueFunction<void(Result<void>)>>, std::less<>> waiting_;  ///< bounded per topic

@@ -56,6 +56,7 @@ void answer_create(ServiceContext& context, const AskedTopic& asked, TopicAnswer
       {},           asked.validate_only(), {asked.first_offsets().begin(), asked.first_offsets().end()}};
   request.attributes = load_attributes(asked);
   request.limited_user = asked.limited_user();
+  request.restores = asked.restores();
   request.most_log_topics = asked.most_log_topics();
   for (const auto& each : asked.assignments())
     request.assignments.emplace_back(each.partition(), std::vector(each.nodes().begin(), each.nodes().end()));
@@ -137,6 +138,7 @@ void forward_request(ServiceContext& context, const CreateTopicRequest& request,
   to.set_name(request.name);
   to.set_partitions(request.partitions);
   to.set_limited_user(request.limited_user);
+  to.set_restores(request.restores);
   to.set_most_log_topics(request.most_log_topics);
   to.set_replication_factor(request.replication_factor);
   for (const auto& [partition, nodes] : request.assignments) add_assignment(to, partition, nodes);

@@ -199,6 +199,9 @@ Result<CreateTopicResult> TopicService::plan(const CreateTopicRequest& request) 
   if (auto share = context_.service<TelemetryShares>().fit(topic, partitions, request.validate_only); !share)
     return fail(share.error());
   if (request.validate_only) return planned;
+  if (request.restores) jobs_.raise_epoch_floor();
+  // Queues read a newer topic from its start, but the jobs of a restored one are old.
+  if (!request.restores) topic.after_queues = context_.view.queues().newest_revision();
   auto placed = jobs_.place(partitions);
   if (!placed) return fail(placed.error());
   topic.partitions = std::move(*placed);

@@ -221,6 +221,7 @@ Pending<TopicInfo> Admin::create_topic(TopicSpec spec, Timeout timeout) const {
   question->set_partitions(spec.partitions);
   question->set_replication_factor(spec.replication);
   question->set_validate_only(spec.validate_only);
+  question->set_restores(spec.restores);
   question->set_most_log_topics(spec.most_log_topics);
   question->set_timeout_ms(timeout_field(*impl_->core, timeout));
   if (spec.compacted && std::ranges::count(spec.settings, "cleanup.policy", &Setting::name) == 0)

@@ -136,6 +136,7 @@ Pending<GroupDescription> Admin::describe_group(std::string name, Timeout timeou
           entry.end_offset = told.end_offset();
           if (told.has_committed_end()) entry.committed_end = told.committed_end();
           entry.aborted_before_start = told.aborted_before_start();
+          entry.metadata = told.metadata();
         }
         return group;
       },
@@ -152,6 +153,7 @@ Pending<void> Admin::set_group_positions(std::string name, std::vector<GroupPosi
     into->set_topic(position.partition.topic);
     into->set_partition(position.partition.partition);
     into->set_offset(position.offset);
+    into->set_metadata(position.metadata);
   }
   return impl_->ask<void, pb::GroupCommitted>(FrameKind::group_commit, question, true, timeout,
                                               [](const pb::GroupCommitted& reply) -> Result<void> {

@@ -206,7 +206,28 @@ Pending<JobPage> Admin::peek_jobs(std::string queue, const PeekOptions& options,
   question->set_state(options.state);
   question->set_cursor(options.cursor);
   question->set_limit(options.limit);
-  return queue_admin::ask(impl_.get(), native::FrameKind::peek_jobs, question, true, timeout, queue_admin::page_of);
+  question->set_without_unread(options.without_unread);
+  return queue_admin::ask(impl_.get(), native::FrameKind::peek_jobs, question, true, timeout, queue_admin::page_of,
+                          options.without_unread ? native::kFeatureSavedJobs : native::kFeatureQueues);
+}
+
+Pending<void> Admin::restore_jobs(std::string queue, const SavedJobs& saved, Timeout timeout) const {
+  const auto question = queue_admin::about<native::pb::EditQueue>(std::move(queue));
+  auto& all = *question->mutable_restore();
+  all.set_topic(saved.topic);
+  all.set_partition(saved.partition);
+  all.set_next_offset(saved.next_offset);
+  for (const SavedJobs::Job& job : saved.jobs) {
+    auto& into = *all.add_jobs();
+    into.set_offset(job.offset);
+    into.set_state(job.state);
+    into.set_attempts(job.attempts);
+    into.set_time_ms(job.time_ms);
+    into.set_key_hash(job.key_hash);
+    into.set_reason(job.reason);
+  }
+  return queue_admin::ask(impl_.get(), native::FrameKind::edit_queue, question, true, timeout,
+                          queue_admin::nothing_of<native::pb::QueueEdited>, native::kFeatureSavedJobs);
 }
 
 Pending<JobInfo> Admin::job(std::string queue, const std::string& id, Timeout timeout) const {

@@ -120,11 +120,13 @@ Instance instance_of(const native::pb::Row& row) {
                     .weight = std::max(told.weight(), 1U),
                     .tags = {told.tags().begin(), told.tags().end()},
                     .drain_reason = told.drain_reason(),
-                    .changed_ms = row.changed_time_ms()};
+                    .changed_ms = row.changed_time_ms(),
+                    .external = told.external()};
   for (const auto& meta : told.meta()) instance.meta[meta.key()] = meta.value();
   for (const auto& one : told.endpoints())
     instance.endpoints.push_back({one.name(), one.host(), static_cast<int>(one.port())});
-  for (const auto& one : told.checks()) instance.checks.push_back({one.id(), one.by(), one.status(), one.target()});
+  for (const auto& one : told.checks())
+    instance.checks.push_back({one.id(), one.by(), one.status(), one.target(), Millis(one.interval_ms())});
   return instance;
 }
 

@@ -32,6 +32,9 @@ struct TopicSpec {
   bool compacted = false;
   /// The call fails with limit_reached if the cluster has so many topics `otlp_logs.*`. 0 = no limit. Release 0.3 ignores it.
   std::uint32_t most_log_topics = 0;
+  /// The topic will get the records of a backup. Its leader epochs leap, so that running consumers notice the change, and
+  /// queues obey their `from`. Release 0.3 ignores it.
+  bool restores = false;
 };
 /// The leader of a partition.
 struct PartitionInfo {
@@ -154,6 +157,7 @@ struct GroupPartition {
   /// The offset behind the last committed record, if markers or uncommitted records follow it; otherwise -1.
   std::int64_t committed_end = -1;
   std::int64_t aborted_before_start = 0;  ///< so many offsets just below the start had no committed record
+  std::string metadata = {};              ///< the text that Kafka's clients keep beside the position
   /// The number of records that the group has not processed; -1 = unknown.
   std::int64_t lag() const {
     if (end_offset < 0) return -1;
@@ -183,6 +187,7 @@ struct GroupDescription {
 struct GroupPosition {
   TopicPartition partition = {};
   std::int64_t offset = 0;
+  std::string metadata = {};  ///< as in GroupPartition; only set_group_positions() stores it
 };
 
 /// A problem of a broker.
@@ -482,6 +487,9 @@ class Admin {
   /// Lets dead or waiting jobs run now, with new attempts. Returns their number. After an error, some may be redriven.
   Pending<std::uint64_t> redrive_jobs(std::string queue, const sluice_queues::RedriveOptions& options = {},
                                       Timeout timeout = {}) const;
+  /// Replaces all jobs of a queue in one partition. `sluice restore` uses this. If the memory for jobs runs out, the queue
+  /// reads on from the first job that has no room. Errors: group_not_empty (it has workers), invalid_argument, unsupported.
+  Pending<void> restore_jobs(std::string queue, const sluice_queues::SavedJobs& saved, Timeout timeout = {}) const;
   /// Drops jobs, but never running ones. Returns their number. After an error, some may be dropped.
   /// Errors: invalid_argument (the one job is running).
   Pending<std::uint64_t> purge_jobs(std::string queue, const sluice_queues::PurgeOptions& options = {},

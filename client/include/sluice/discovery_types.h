@@ -34,9 +34,10 @@ struct Endpoint {
 /// One of the things that decide an instance's state.
 struct InstanceCheck {
   std::string id = {};
-  std::string by = {};      ///< connection, ttl, http or tcp
-  std::string status = {};  ///< starting, passing, warning, suspect or critical
-  std::string target = {};  ///< the address and the path that the broker asks
+  std::string by = {};                    ///< connection, ttl, http or tcp
+  std::string status = {};                ///< starting, passing, warning, suspect or critical
+  std::string target = {};                ///< the address and the path that the broker asks
+  std::chrono::milliseconds interval{0};  ///< between these questions; release 0.3 does not report it
 };
 
 /// A running copy of a service.
@@ -53,6 +54,7 @@ struct Instance {
   std::vector<InstanceCheck> checks = {};
   std::string drain_reason = {};  ///< of a drain by somebody else
   std::int64_t changed_ms = 0;    ///< the time of its last change, ms since 1970
+  bool external = false;          ///< somebody else has registered it; release 0.3 does not report it
 };
 
 /// An instance has come, changed or gone.

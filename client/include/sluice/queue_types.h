@@ -97,15 +97,32 @@ struct JobInfo {
 };
 /// The options of Admin::peek_jobs().
 struct PeekOptions {
-  std::string state = {};     ///< `ready`, `running`, `waiting`, `blocked` or `dead`; empty = any of them
-  std::string job = {};       ///< an id: only this job, and the other options do not count
-  std::uint32_t limit = 100;  ///< a page has at most 1,000 jobs, and about 1 MiB
-  std::string cursor = {};    ///< of the page before
+  std::string state = {};       ///< `ready`, `running`, `waiting`, `blocked` or `dead`; empty = any of them
+  std::string job = {};         ///< an id: only this job, and the other options do not count
+  std::uint32_t limit = 100;    ///< a page has at most 1,000 jobs, and about 1 MiB
+  std::string cursor = {};      ///< of the page before
+  bool without_unread = false;  ///< leaves out the records that the queue has not read; release 0.3 does not support it
 };
 /// The answer of Admin::peek_jobs(). A job that changes between two pages may be missing, or appear twice.
 struct JobPage {
   std::vector<JobInfo> jobs = {};
   std::string cursor = {};  ///< empty = no job follows
+};
+/// The jobs of a queue in one partition, for Admin::restore_jobs(). All other offsets below `next_offset` are finished.
+struct SavedJobs {
+  /// A job that is unfinished or dead.
+  struct Job {
+    std::int64_t offset = 0;
+    std::string state = {};  ///< `ready`, `waiting` or `dead`
+    std::uint32_t attempts = 0;
+    std::int64_t time_ms = 0;    ///< when a waiting job is due, or a dead one died; ms since 1970
+    std::uint64_t key_hash = 0;  ///< FNV-1a of the first MiB of its record's key; 0 = it has no key
+    std::string reason = {};     ///< of the last failure
+  };
+  std::string topic = {};
+  std::int32_t partition = 0;
+  std::int64_t next_offset = 0;  ///< the first one that the queue has not read
+  std::vector<Job> jobs = {};    ///< by offset; up to 5,000
 };
 /// The options of Admin::redrive_jobs().
 struct RedriveOptions {

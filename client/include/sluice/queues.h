@@ -6,7 +6,7 @@
 
 namespace sluice {
 using sluice_queues::JobCounts, sluice_queues::QueueDescription, sluice_queues::QueueInfo;
-using sluice_queues::JobInfo, sluice_queues::JobPage;
+using sluice_queues::JobInfo, sluice_queues::JobPage, sluice_queues::SavedJobs;
 using sluice_queues::PeekOptions, sluice_queues::PurgeOptions, sluice_queues::RedriveOptions;
 using sluice_queues::QueueChange, sluice_queues::QueueSpec;
 }  // namespace sluice

@@ -146,6 +146,7 @@ void GroupCommit::Part::Clear() {
   proto::clear(partition_);
   proto::clear(offset_);
   proto::clear(topic_id_);
+  proto::clear(metadata_);
 }
 std::size_t GroupCommit::Part::ByteSizeLong() const {
   std::size_t size = 0;
@@ -153,6 +154,7 @@ std::size_t GroupCommit::Part::ByteSizeLong() const {
   size += proto::Field<proto::Plain, 2>::size(partition_);
   size += proto::Field<proto::Plain, 3>::size(offset_);
   size += proto::Field<proto::Bytes, 4>::size(topic_id_);
+  size += proto::Field<proto::Bytes, 5>::size(metadata_);
   return remember(size);
 }
 std::uint8_t* GroupCommit::Part::SerializeWithCachedSizesToArray(std::uint8_t* at) const {
@@ -160,6 +162,7 @@ std::uint8_t* GroupCommit::Part::SerializeWithCachedSizesToArray(std::uint8_t* a
   at = proto::Field<proto::Plain, 2>::write(partition_, at);
   at = proto::Field<proto::Plain, 3>::write(offset_, at);
   at = proto::Field<proto::Bytes, 4>::write(topic_id_, at);
+  at = proto::Field<proto::Bytes, 5>::write(metadata_, at);
   return at;
 }
 bool GroupCommit::Part::read_field(std::uint32_t tag, proto::Input& in) {
@@ -168,6 +171,7 @@ bool GroupCommit::Part::read_field(std::uint32_t tag, proto::Input& in) {
     case 2: return proto::Field<proto::Plain, 2>::read(tag, in, partition_);
     case 3: return proto::Field<proto::Plain, 3>::read(tag, in, offset_);
     case 4: return proto::Field<proto::Bytes, 4>::read(tag, in, topic_id_);
+    case 5: return proto::Field<proto::Bytes, 5>::read(tag, in, metadata_);
     default: return in.skip(tag);
   }
 }
@@ -400,6 +404,7 @@ void GroupDescription::Partition::Clear() {
   proto::clear(end_offset_);
   proto::clear(committed_end_);
   proto::clear(aborted_before_start_);
+  proto::clear(metadata_);
 }
 std::size_t GroupDescription::Partition::ByteSizeLong() const {
   std::size_t size = 0;
@@ -413,6 +418,7 @@ std::size_t GroupDescription::Partition::ByteSizeLong() const {
   size += proto::Field<proto::ZigZag, 8>::size(end_offset_);
   size += proto::Field<proto::Plain, 115>::size(committed_end_);
   size += proto::Field<proto::Plain, 116>::size(aborted_before_start_);
+  size += proto::Field<proto::Bytes, 117>::size(metadata_);
   return remember(size);
 }
 std::uint8_t* GroupDescription::Partition::SerializeWithCachedSizesToArray(std::uint8_t* at) const {
@@ -426,6 +432,7 @@ std::uint8_t* GroupDescription::Partition::SerializeWithCachedSizesToArray(std::
   at = proto::Field<proto::ZigZag, 8>::write(end_offset_, at);
   at = proto::Field<proto::Plain, 115>::write(committed_end_, at);
   at = proto::Field<proto::Plain, 116>::write(aborted_before_start_, at);
+  at = proto::Field<proto::Bytes, 117>::write(metadata_, at);
   return at;
 }
 bool GroupDescription::Partition::read_field(std::uint32_t tag, proto::Input& in) {
@@ -440,6 +447,7 @@ bool GroupDescription::Partition::read_field(std::uint32_t tag, proto::Input& in
     case 8: return proto::Field<proto::ZigZag, 8>::read(tag, in, end_offset_);
     case 115: return proto::Field<proto::Plain, 115>::read(tag, in, committed_end_);
     case 116: return proto::Field<proto::Plain, 116>::read(tag, in, aborted_before_start_);
+    case 117: return proto::Field<proto::Bytes, 117>::read(tag, in, metadata_);
     default: return in.skip(tag);
   }
 }

@@ -190,6 +190,11 @@ void clear_topic_id() { proto::clear(topic_id_); }
 const std::string& topic_id() const { return topic_id_; }
 std::string* mutable_topic_id() { return &topic_id_; }
 template <class... Value> void set_topic_id(Value&&... value) { proto::assign(topic_id_, std::forward<Value>(value)...); }
+static constexpr int kMetadataFieldNumber = 5;
+void clear_metadata() { proto::clear(metadata_); }
+const std::string& metadata() const { return metadata_; }
+std::string* mutable_metadata() { return &metadata_; }
+template <class... Value> void set_metadata(Value&&... value) { proto::assign(metadata_, std::forward<Value>(value)...); }
 void Clear() override;
 std::size_t ByteSizeLong() const override;
 std::uint8_t* SerializeWithCachedSizesToArray(std::uint8_t* at) const override;
@@ -200,6 +205,7 @@ std::string topic_{};
 std::int32_t partition_{};
 std::int64_t offset_{};
 std::string topic_id_{};
+std::string metadata_{};
 };
 static constexpr int kGroupFieldNumber = 1;
 void clear_group() { proto::clear(group_); }
@@ -470,6 +476,11 @@ static constexpr int kAbortedBeforeStartFieldNumber = 116;
 void clear_aborted_before_start() { proto::clear(aborted_before_start_); }
 std::int64_t aborted_before_start() const { return aborted_before_start_; }
 void set_aborted_before_start(std::int64_t value) { aborted_before_start_ = value; }
+static constexpr int kMetadataFieldNumber = 117;
+void clear_metadata() { proto::clear(metadata_); }
+const std::string& metadata() const { return metadata_; }
+std::string* mutable_metadata() { return &metadata_; }
+template <class... Value> void set_metadata(Value&&... value) { proto::assign(metadata_, std::forward<Value>(value)...); }
 void Clear() override;
 std::size_t ByteSizeLong() const override;
 std::uint8_t* SerializeWithCachedSizesToArray(std::uint8_t* at) const override;
@@ -486,6 +497,7 @@ std::int64_t start_offset_{};
 std::int64_t end_offset_{};
 std::optional<std::int64_t> committed_end_{};
 std::int64_t aborted_before_start_{};
+std::string metadata_{};
 };
 class Wait final : public ProtoMessage {
  public:

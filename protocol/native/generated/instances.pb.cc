@@ -54,6 +54,7 @@ void Instance::Check::Clear() {
   proto::clear(by_);
   proto::clear(status_);
   proto::clear(target_);
+  proto::clear(interval_ms_);
 }
 std::size_t Instance::Check::ByteSizeLong() const {
   std::size_t size = 0;
@@ -61,6 +62,7 @@ std::size_t Instance::Check::ByteSizeLong() const {
   size += proto::Field<proto::Text, 2>::size(by_);
   size += proto::Field<proto::Text, 3>::size(status_);
   size += proto::Field<proto::Text, 4>::size(target_);
+  size += proto::Field<proto::Plain, 5>::size(interval_ms_);
   return remember(size);
 }
 std::uint8_t* Instance::Check::SerializeWithCachedSizesToArray(std::uint8_t* at) const {
@@ -68,6 +70,7 @@ std::uint8_t* Instance::Check::SerializeWithCachedSizesToArray(std::uint8_t* at)
   at = proto::Field<proto::Text, 2>::write(by_, at);
   at = proto::Field<proto::Text, 3>::write(status_, at);
   at = proto::Field<proto::Text, 4>::write(target_, at);
+  at = proto::Field<proto::Plain, 5>::write(interval_ms_, at);
   return at;
 }
 bool Instance::Check::read_field(std::uint32_t tag, proto::Input& in) {
@@ -76,6 +79,7 @@ bool Instance::Check::read_field(std::uint32_t tag, proto::Input& in) {
     case 2: return proto::Field<proto::Text, 2>::read(tag, in, by_);
     case 3: return proto::Field<proto::Text, 3>::read(tag, in, status_);
     case 4: return proto::Field<proto::Text, 4>::read(tag, in, target_);
+    case 5: return proto::Field<proto::Plain, 5>::read(tag, in, interval_ms_);
     default: return in.skip(tag);
   }
 }
@@ -91,6 +95,7 @@ void Instance::Clear() {
   proto::clear(endpoints_);
   proto::clear(checks_);
   proto::clear(drain_reason_);
+  proto::clear(external_);
 }
 std::size_t Instance::ByteSizeLong() const {
   std::size_t size = 0;
@@ -105,6 +110,7 @@ std::size_t Instance::ByteSizeLong() const {
   size += proto::Field<proto::Message, 9>::size(endpoints_);
   size += proto::Field<proto::Message, 10>::size(checks_);
   size += proto::Field<proto::Text, 11>::size(drain_reason_);
+  size += proto::Field<proto::Plain, 12>::size(external_);
   return remember(size);
 }
 std::uint8_t* Instance::SerializeWithCachedSizesToArray(std::uint8_t* at) const {
@@ -119,6 +125,7 @@ std::uint8_t* Instance::SerializeWithCachedSizesToArray(std::uint8_t* at) const 
   at = proto::Field<proto::Message, 9>::write(endpoints_, at);
   at = proto::Field<proto::Message, 10>::write(checks_, at);
   at = proto::Field<proto::Text, 11>::write(drain_reason_, at);
+  at = proto::Field<proto::Plain, 12>::write(external_, at);
   return at;
 }
 bool Instance::read_field(std::uint32_t tag, proto::Input& in) {
@@ -134,6 +141,7 @@ bool Instance::read_field(std::uint32_t tag, proto::Input& in) {
     case 9: return proto::Field<proto::Message, 9>::read(tag, in, endpoints_);
     case 10: return proto::Field<proto::Message, 10>::read(tag, in, checks_);
     case 11: return proto::Field<proto::Text, 11>::read(tag, in, drain_reason_);
+    case 12: return proto::Field<proto::Plain, 12>::read(tag, in, external_);
     default: return in.skip(tag);
   }
 }

@@ -74,6 +74,10 @@ void clear_target() { proto::clear(target_); }
 const std::string& target() const { return target_; }
 std::string* mutable_target() { return &target_; }
 template <class... Value> void set_target(Value&&... value) { proto::assign(target_, std::forward<Value>(value)...); }
+static constexpr int kIntervalMsFieldNumber = 5;
+void clear_interval_ms() { proto::clear(interval_ms_); }
+std::uint64_t interval_ms() const { return interval_ms_; }
+void set_interval_ms(std::uint64_t value) { interval_ms_ = value; }
 void Clear() override;
 std::size_t ByteSizeLong() const override;
 std::uint8_t* SerializeWithCachedSizesToArray(std::uint8_t* at) const override;
@@ -84,6 +88,7 @@ std::string id_{};
 std::string by_{};
 std::string status_{};
 std::string target_{};
+std::uint64_t interval_ms_{};
 };
 static constexpr int kServiceFieldNumber = 1;
 void clear_service() { proto::clear(service_); }
@@ -151,6 +156,10 @@ void clear_drain_reason() { proto::clear(drain_reason_); }
 const std::string& drain_reason() const { return drain_reason_; }
 std::string* mutable_drain_reason() { return &drain_reason_; }
 template <class... Value> void set_drain_reason(Value&&... value) { proto::assign(drain_reason_, std::forward<Value>(value)...); }
+static constexpr int kExternalFieldNumber = 12;
+void clear_external() { proto::clear(external_); }
+bool external() const { return external_; }
+void set_external(bool value) { external_ = value; }
 void Clear() override;
 std::size_t ByteSizeLong() const override;
 std::uint8_t* SerializeWithCachedSizesToArray(std::uint8_t* at) const override;
@@ -168,6 +177,7 @@ proto::Repeated<Meta> meta_{};
 proto::Repeated<Endpoint> endpoints_{};
 proto::Repeated<Check> checks_{};
 std::string drain_reason_{};
+bool external_{};
 };
 class Route final : public ProtoMessage {
  public:

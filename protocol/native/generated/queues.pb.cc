@@ -1,6 +1,74 @@
 // Made of protocol/native/queues.proto by scripts/proto_messages.
 #include "protocol/native/queues.pb.h"
 namespace sluice::native::pb {
+void SavedJobs::Job::Clear() {
+  proto::clear(offset_);
+  proto::clear(state_);
+  proto::clear(attempts_);
+  proto::clear(time_ms_);
+  proto::clear(key_hash_);
+  proto::clear(reason_);
+}
+std::size_t SavedJobs::Job::ByteSizeLong() const {
+  std::size_t size = 0;
+  size += proto::Field<proto::Plain, 1>::size(offset_);
+  size += proto::Field<proto::Bytes, 2>::size(state_);
+  size += proto::Field<proto::Plain, 3>::size(attempts_);
+  size += proto::Field<proto::Plain, 4>::size(time_ms_);
+  size += proto::Field<proto::Fixed64, 5>::size(key_hash_);
+  size += proto::Field<proto::Bytes, 6>::size(reason_);
+  return remember(size);
+}
+std::uint8_t* SavedJobs::Job::SerializeWithCachedSizesToArray(std::uint8_t* at) const {
+  at = proto::Field<proto::Plain, 1>::write(offset_, at);
+  at = proto::Field<proto::Bytes, 2>::write(state_, at);
+  at = proto::Field<proto::Plain, 3>::write(attempts_, at);
+  at = proto::Field<proto::Plain, 4>::write(time_ms_, at);
+  at = proto::Field<proto::Fixed64, 5>::write(key_hash_, at);
+  at = proto::Field<proto::Bytes, 6>::write(reason_, at);
+  return at;
+}
+bool SavedJobs::Job::read_field(std::uint32_t tag, proto::Input& in) {
+  switch (tag >> 3) {
+    case 1: return proto::Field<proto::Plain, 1>::read(tag, in, offset_);
+    case 2: return proto::Field<proto::Bytes, 2>::read(tag, in, state_);
+    case 3: return proto::Field<proto::Plain, 3>::read(tag, in, attempts_);
+    case 4: return proto::Field<proto::Plain, 4>::read(tag, in, time_ms_);
+    case 5: return proto::Field<proto::Fixed64, 5>::read(tag, in, key_hash_);
+    case 6: return proto::Field<proto::Bytes, 6>::read(tag, in, reason_);
+    default: return in.skip(tag);
+  }
+}
+void SavedJobs::Clear() {
+  proto::clear(topic_);
+  proto::clear(partition_);
+  proto::clear(next_offset_);
+  proto::clear(jobs_);
+}
+std::size_t SavedJobs::ByteSizeLong() const {
+  std::size_t size = 0;
+  size += proto::Field<proto::Bytes, 1>::size(topic_);
+  size += proto::Field<proto::Plain, 2>::size(partition_);
+  size += proto::Field<proto::Plain, 3>::size(next_offset_);
+  size += proto::Field<proto::Message, 4>::size(jobs_);
+  return remember(size);
+}
+std::uint8_t* SavedJobs::SerializeWithCachedSizesToArray(std::uint8_t* at) const {
+  at = proto::Field<proto::Bytes, 1>::write(topic_, at);
+  at = proto::Field<proto::Plain, 2>::write(partition_, at);
+  at = proto::Field<proto::Plain, 3>::write(next_offset_, at);
+  at = proto::Field<proto::Message, 4>::write(jobs_, at);
+  return at;
+}
+bool SavedJobs::read_field(std::uint32_t tag, proto::Input& in) {
+  switch (tag >> 3) {
+    case 1: return proto::Field<proto::Bytes, 1>::read(tag, in, topic_);
+    case 2: return proto::Field<proto::Plain, 2>::read(tag, in, partition_);
+    case 3: return proto::Field<proto::Plain, 3>::read(tag, in, next_offset_);
+    case 4: return proto::Field<proto::Message, 4>::read(tag, in, jobs_);
+    default: return in.skip(tag);
+  }
+}
 void EditQueue::Change::Clear() {
   proto::clear(name_);
   proto::clear(value_);
@@ -30,6 +98,7 @@ void EditQueue::Clear() {
   proto::clear(attach_);
   proto::clear(detach_);
   proto::clear(validate_only_);
+  proto::clear(restore_);
 }
 std::size_t EditQueue::ByteSizeLong() const {
   std::size_t size = 0;
@@ -39,6 +108,7 @@ std::size_t EditQueue::ByteSizeLong() const {
   size += proto::Field<proto::Bytes, 4>::size(attach_);
   size += proto::Field<proto::Bytes, 5>::size(detach_);
   size += proto::Field<proto::Plain, 6>::size(validate_only_);
+  size += proto::Field<proto::Message, 7>::size(restore_);
   return remember(size);
 }
 std::uint8_t* EditQueue::SerializeWithCachedSizesToArray(std::uint8_t* at) const {
@@ -48,6 +118,7 @@ std::uint8_t* EditQueue::SerializeWithCachedSizesToArray(std::uint8_t* at) const
   at = proto::Field<proto::Bytes, 4>::write(attach_, at);
   at = proto::Field<proto::Bytes, 5>::write(detach_, at);
   at = proto::Field<proto::Plain, 6>::write(validate_only_, at);
+  at = proto::Field<proto::Message, 7>::write(restore_, at);
   return at;
 }
 bool EditQueue::read_field(std::uint32_t tag, proto::Input& in) {
@@ -58,6 +129,7 @@ bool EditQueue::read_field(std::uint32_t tag, proto::Input& in) {
     case 4: return proto::Field<proto::Bytes, 4>::read(tag, in, attach_);
     case 5: return proto::Field<proto::Bytes, 5>::read(tag, in, detach_);
     case 6: return proto::Field<proto::Plain, 6>::read(tag, in, validate_only_);
+    case 7: return proto::Field<proto::Message, 7>::read(tag, in, restore_);
     default: return in.skip(tag);
   }
 }
@@ -468,6 +540,7 @@ void PeekJobs::Clear() {
   proto::clear(state_);
   proto::clear(cursor_);
   proto::clear(limit_);
+  proto::clear(without_unread_);
 }
 std::size_t PeekJobs::ByteSizeLong() const {
   std::size_t size = 0;
@@ -475,6 +548,7 @@ std::size_t PeekJobs::ByteSizeLong() const {
   size += proto::Field<proto::Bytes, 2>::size(state_);
   size += proto::Field<proto::Bytes, 3>::size(cursor_);
   size += proto::Field<proto::Plain, 4>::size(limit_);
+  size += proto::Field<proto::Plain, 5>::size(without_unread_);
   return remember(size);
 }
 std::uint8_t* PeekJobs::SerializeWithCachedSizesToArray(std::uint8_t* at) const {
@@ -482,6 +556,7 @@ std::uint8_t* PeekJobs::SerializeWithCachedSizesToArray(std::uint8_t* at) const 
   at = proto::Field<proto::Bytes, 2>::write(state_, at);
   at = proto::Field<proto::Bytes, 3>::write(cursor_, at);
   at = proto::Field<proto::Plain, 4>::write(limit_, at);
+  at = proto::Field<proto::Plain, 5>::write(without_unread_, at);
   return at;
 }
 bool PeekJobs::read_field(std::uint32_t tag, proto::Input& in) {
@@ -490,6 +565,7 @@ bool PeekJobs::read_field(std::uint32_t tag, proto::Input& in) {
     case 2: return proto::Field<proto::Bytes, 2>::read(tag, in, state_);
     case 3: return proto::Field<proto::Bytes, 3>::read(tag, in, cursor_);
     case 4: return proto::Field<proto::Plain, 4>::read(tag, in, limit_);
+    case 5: return proto::Field<proto::Plain, 5>::read(tag, in, without_unread_);
     default: return in.skip(tag);
   }
 }

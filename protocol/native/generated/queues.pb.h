@@ -3,6 +3,81 @@
 #include "protocol/base/proto_fields.h"
 #include "protocol/native/session.pb.h"
 namespace sluice::native::pb {
+class SavedJobs final : public ProtoMessage {
+ public:
+class Job final : public ProtoMessage {
+ public:
+static constexpr int kOffsetFieldNumber = 1;
+void clear_offset() { proto::clear(offset_); }
+std::int64_t offset() const { return offset_; }
+void set_offset(std::int64_t value) { offset_ = value; }
+static constexpr int kStateFieldNumber = 2;
+void clear_state() { proto::clear(state_); }
+const std::string& state() const { return state_; }
+std::string* mutable_state() { return &state_; }
+template <class... Value> void set_state(Value&&... value) { proto::assign(state_, std::forward<Value>(value)...); }
+static constexpr int kAttemptsFieldNumber = 3;
+void clear_attempts() { proto::clear(attempts_); }
+std::uint32_t attempts() const { return attempts_; }
+void set_attempts(std::uint32_t value) { attempts_ = value; }
+static constexpr int kTimeMsFieldNumber = 4;
+void clear_time_ms() { proto::clear(time_ms_); }
+std::int64_t time_ms() const { return time_ms_; }
+void set_time_ms(std::int64_t value) { time_ms_ = value; }
+static constexpr int kKeyHashFieldNumber = 5;
+void clear_key_hash() { proto::clear(key_hash_); }
+std::uint64_t key_hash() const { return key_hash_; }
+void set_key_hash(std::uint64_t value) { key_hash_ = value; }
+static constexpr int kReasonFieldNumber = 6;
+void clear_reason() { proto::clear(reason_); }
+const std::string& reason() const { return reason_; }
+std::string* mutable_reason() { return &reason_; }
+template <class... Value> void set_reason(Value&&... value) { proto::assign(reason_, std::forward<Value>(value)...); }
+void Clear() override;
+std::size_t ByteSizeLong() const override;
+std::uint8_t* SerializeWithCachedSizesToArray(std::uint8_t* at) const override;
+ protected:
+bool read_field(std::uint32_t tag, proto::Input& in) override;
+ private:
+std::int64_t offset_{};
+std::string state_{};
+std::uint32_t attempts_{};
+std::int64_t time_ms_{};
+std::uint64_t key_hash_{};
+std::string reason_{};
+};
+static constexpr int kTopicFieldNumber = 1;
+void clear_topic() { proto::clear(topic_); }
+const std::string& topic() const { return topic_; }
+std::string* mutable_topic() { return &topic_; }
+template <class... Value> void set_topic(Value&&... value) { proto::assign(topic_, std::forward<Value>(value)...); }
+static constexpr int kPartitionFieldNumber = 2;
+void clear_partition() { proto::clear(partition_); }
+std::int32_t partition() const { return partition_; }
+void set_partition(std::int32_t value) { partition_ = value; }
+static constexpr int kNextOffsetFieldNumber = 3;
+void clear_next_offset() { proto::clear(next_offset_); }
+std::int64_t next_offset() const { return next_offset_; }
+void set_next_offset(std::int64_t value) { next_offset_ = value; }
+static constexpr int kJobsFieldNumber = 4;
+void clear_jobs() { proto::clear(jobs_); }
+int jobs_size() const { return static_cast<int>(jobs_.size()); }
+const proto::Repeated<Job>& jobs() const { return jobs_; }
+proto::Repeated<Job>* mutable_jobs() { return &jobs_; }
+const Job& jobs(int index) const { return jobs_[index]; }
+Job* mutable_jobs(int index) { return &jobs_[index]; }
+Job* add_jobs() { return jobs_.Add(); }
+void Clear() override;
+std::size_t ByteSizeLong() const override;
+std::uint8_t* SerializeWithCachedSizesToArray(std::uint8_t* at) const override;
+ protected:
+bool read_field(std::uint32_t tag, proto::Input& in) override;
+ private:
+std::string topic_{};
+std::int32_t partition_{};
+std::int64_t next_offset_{};
+proto::Repeated<Job> jobs_{};
+};
 class EditQueue final : public ProtoMessage {
  public:
 class Change final : public ProtoMessage {
@@ -66,6 +141,11 @@ static constexpr int kValidateOnlyFieldNumber = 6;
 void clear_validate_only() { proto::clear(validate_only_); }
 bool validate_only() const { return validate_only_; }
 void set_validate_only(bool value) { validate_only_ = value; }
+static constexpr int kRestoreFieldNumber = 7;
+void clear_restore() { proto::clear(restore_); }
+bool has_restore() const { return restore_.has(); }
+const SavedJobs& restore() const { return *restore_; }
+SavedJobs* mutable_restore() { return restore_.make(); }
 void Clear() override;
 std::size_t ByteSizeLong() const override;
 std::uint8_t* SerializeWithCachedSizesToArray(std::uint8_t* at) const override;
@@ -78,6 +158,7 @@ proto::Repeated<Change> changes_{};
 proto::Repeated<std::string> attach_{};
 proto::Repeated<std::string> detach_{};
 bool validate_only_{};
+proto::Nested<SavedJobs> restore_{};
 };
 class QueueEdited final : public ProtoMessage {
  public:
@@ -539,6 +620,10 @@ static constexpr int kLimitFieldNumber = 4;
 void clear_limit() { proto::clear(limit_); }
 std::uint32_t limit() const { return limit_; }
 void set_limit(std::uint32_t value) { limit_ = value; }
+static constexpr int kWithoutUnreadFieldNumber = 5;
+void clear_without_unread() { proto::clear(without_unread_); }
+bool without_unread() const { return without_unread_; }
+void set_without_unread(bool value) { without_unread_ = value; }
 void Clear() override;
 std::size_t ByteSizeLong() const override;
 std::uint8_t* SerializeWithCachedSizesToArray(std::uint8_t* at) const override;
@@ -549,6 +634,7 @@ std::string queue_{};
 std::string state_{};
 std::string cursor_{};
 std::uint32_t limit_{};
+bool without_unread_{};
 };
 class FindJob final : public ProtoMessage {
  public:

@@ -110,6 +110,7 @@ void CreateTopic::Clear() {
   proto::clear(timeout_ms_);
   proto::clear(first_offsets_);
   proto::clear(most_log_topics_);
+  proto::clear(restores_);
 }
 std::size_t CreateTopic::ByteSizeLong() const {
   std::size_t size = 0;
@@ -121,6 +122,7 @@ std::size_t CreateTopic::ByteSizeLong() const {
   size += proto::Field<proto::Plain, 6>::size(timeout_ms_);
   size += proto::Field<proto::Plain, 7>::size(first_offsets_);
   size += proto::Field<proto::Plain, 8>::size(most_log_topics_);
+  size += proto::Field<proto::Plain, 9>::size(restores_);
   return remember(size);
 }
 std::uint8_t* CreateTopic::SerializeWithCachedSizesToArray(std::uint8_t* at) const {
@@ -132,6 +134,7 @@ std::uint8_t* CreateTopic::SerializeWithCachedSizesToArray(std::uint8_t* at) con
   at = proto::Field<proto::Plain, 6>::write(timeout_ms_, at);
   at = proto::Field<proto::Plain, 7>::write(first_offsets_, at);
   at = proto::Field<proto::Plain, 8>::write(most_log_topics_, at);
+  at = proto::Field<proto::Plain, 9>::write(restores_, at);
   return at;
 }
 bool CreateTopic::read_field(std::uint32_t tag, proto::Input& in) {
@@ -144,6 +147,7 @@ bool CreateTopic::read_field(std::uint32_t tag, proto::Input& in) {
     case 6: return proto::Field<proto::Plain, 6>::read(tag, in, timeout_ms_);
     case 7: return proto::Field<proto::Plain, 7>::read(tag, in, first_offsets_);
     case 8: return proto::Field<proto::Plain, 8>::read(tag, in, most_log_topics_);
+    case 9: return proto::Field<proto::Plain, 9>::read(tag, in, restores_);
     default: return in.skip(tag);
   }
 }

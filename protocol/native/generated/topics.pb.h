@@ -150,6 +150,10 @@ static constexpr int kMostLogTopicsFieldNumber = 8;
 void clear_most_log_topics() { proto::clear(most_log_topics_); }
 std::uint32_t most_log_topics() const { return most_log_topics_; }
 void set_most_log_topics(std::uint32_t value) { most_log_topics_ = value; }
+static constexpr int kRestoresFieldNumber = 9;
+void clear_restores() { proto::clear(restores_); }
+bool restores() const { return restores_; }
+void set_restores(bool value) { restores_ = value; }
 void Clear() override;
 std::size_t ByteSizeLong() const override;
 std::uint8_t* SerializeWithCachedSizesToArray(std::uint8_t* at) const override;
@@ -164,6 +168,7 @@ bool validate_only_{};
 std::uint32_t timeout_ms_{};
 std::vector<std::int64_t> first_offsets_{};
 std::uint32_t most_log_topics_{};
+bool restores_{};
 };
 class TopicCreated final : public ProtoMessage {
  public:

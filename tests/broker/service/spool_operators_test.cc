@@ -153,7 +153,7 @@ TEST(JobOperatorsRaces, APurgeAtAnyStepOfAMoveLeavesNoJob) {
 
 TEST_F(JobOperators, AResetDropsAllJobs) {
   begin_with_all_states();
-  EXPECT_TRUE(answer_to<Result<void>>([&](auto done) { reset_jobs(context(), address(), Offset(86), done); }));
+  EXPECT_TRUE(answer_to<Result<void>>([&](auto done) { reset_jobs(context(), address(), Offset(86), {}, done); }));
   EXPECT_EQ(jobs(), "25 ready");
   EXPECT_EQ(resume_and_work(), offsets(86, 111));
 }
