@@ -147,7 +147,7 @@ class ShortManual(TypingTest):
     def test_backup_and_restore(self):
         def local(text):
             return re.sub(r"\d+ B", "SIZE", text.replace("/backup/", ""))
-        page = "docs/operate/backup.md"
+        page = "docs/operate/copy-topics.md"
         backup, restore = map(local, blocks(page, "sh")[:2])
         self.leave_shipping_one_record_behind()
         self.assertIn(local(blocks(page, "text")[0]), local(self.type_block(backup)))

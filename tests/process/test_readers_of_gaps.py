@@ -205,8 +205,9 @@ class Transactions(ReadersTest):
         self.assertNotIn(b"at most", self.ok("topic", "list").out)
 
     def test_a_backup_ends_with_the_last_committed_record(self):
-        self.transact("t")
+        writer = self.transact("t")
         self.assertEqual((self.offsets("t", "--group", "g"), self.position("g")), ([0, 4], 6))
+        writer.abort_transaction(30)
         self.refused("backup", str(self.backup), "__transaction_state", says=["__transaction_state"])
         self.assertEqual(self.move_by_backup(), 2)
         self.assertEqual((self.offsets("t"), self.position("g"), clients.watermarks(self.node, "t")), ([0, 4], 5, (0, 5)))
@@ -214,7 +215,8 @@ class Transactions(ReadersTest):
     def test_a_backup_warns_of_records_behind_an_open_transaction(self):
         writer = self.transact("t")
         self.ok("produce", "t", "7")
-        held = self.ok("backup", str(self.backup), "--output", "json")
+        held = self.run_cli("backup", str(self.backup), "--output", "json", "--timeout", "3")
+        self.assertEqual(held.status, 1)
         self.assertRegex(held.err, "(?s)lacks 2 offsets of 't' partition 0.*sluice transaction list")
         self.assertEqual(held.json()["held_back"], [{"topic": "t", "partition": 0, "from": 6, "offsets": 2}])
         writer.abort_transaction(30)
@@ -289,8 +291,9 @@ class ThreeNodes(GapsSetUp, ConsoleSetUp, NodesTest):
     def test_each_node_labels_reads_and_restores(self):
         self.machine()
         nodes = self.grow()
-        self.transact("t")
+        writer = self.transact("t")
         self.assertEqual([labels(self.api_of(node)) for node in nodes], [LABELS] * 3)
+        writer.abort_transaction(30)
         self.ok("backup", str(self.scratch / "backup"))
         for node in nodes:
             self.node = node

@@ -2,6 +2,7 @@
 import contextlib
 import os
 import random
+import shutil
 from concurrent.futures import ThreadPoolExecutor
 
 from confluent_kafka import Producer
@@ -191,6 +192,18 @@ class OneNode(SpaceTest):
         for flags in (["--dry-run"], []):
             self.refused("restore", str(self.scratch / "backup"), *flags, says=["no share left for 1 of them"])
         self.ok("restore", str(self.scratch / "backup"), *names[:2])
+
+    def test_a_restore_compares_its_compressed_size_with_the_disk(self):
+        self.on_disk_of(1024)
+        self.flood([(self.topic("noise"), 0)], 48)
+        self.ok("produce", self.topic("zeros"), given=(b"0" * 10_000 + b"\n") * 5_000)
+        self.ok("backup", str(self.scratch / "backup"))
+        self.node = self.on_disk_of(256)
+        self.resize(self.node, shutil.disk_usage(self.node.directory).used // MIB + 96)
+        restore = ("restore", str(self.scratch / "backup"))
+        wait_until(lambda: self.run_cli(*restore, "--dry-run").status == 1, "the broker sees its smaller disk")
+        self.refused(*restore, says=["the records need about", "nothing was changed"])
+        self.ok(*restore, "zeros", "--dry-run")
 
     def test_the_right_to_produce_is_enough(self):
         self.on_disk_of(256)

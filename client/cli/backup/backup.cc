@@ -11,13 +11,13 @@
 #include "broker/core/access/rows.h"
 #include "client/cli/backup/backup_buckets.h"
 #include "client/cli/backup/backup_check.h"
+#include "client/cli/backup/backup_cut.h"
+#include "client/cli/backup/backup_defaults.h"
 #include "client/cli/backup/backup_groups.h"
 #include "client/cli/backup/backup_json.h"
 #include "client/cli/backup/backup_platform.h"
+#include "client/cli/backup/backup_queues.h"
 #include "client/cli/base/moment.h"
-#include "client/cli/base/ranges.h"
-#include "client/cli/gateway/webhook_queue.h"
-#include "client/cli/queues/topic_queues.h"
 #include "client/cli/verbs.h"
 #include "protocol/platform/bucket_names.h"
 
@@ -33,55 +33,6 @@ struct BackupOptions {
 };
 
 // ---- The topics ----
-
-/// Gets the present start and end of each partition. Only an `uncommitted` end lies behind open transactions.
-Outcome ask_offsets(const Session& session, const Admin& admin, bool uncommitted, Backup& backup) {
-  std::vector<OffsetQuery> queries;
-  std::vector<std::int64_t*> into;
-  for (BackupTopic& topic : backup.topics)
-    for (std::size_t index = 0; index < topic.partitions.size() && !topic.memory; ++index)
-      for (const bool at_end : {false, true}) {
-        queries.push_back({{topic.name, static_cast<std::int32_t>(index)},
-                           at_end ? Position::end() : Position::start(),
-                           uncommitted});
-        into.push_back(at_end ? &topic.partitions[index].end : &topic.partitions[index].start);
-      }
-  if (queries.empty()) return {};
-  auto answers = admin.offsets(std::move(queries), session.timeout()).get();
-  if (!answers)
-    return Problem{"cannot ask for offsets: " + answers.error().message, std::string(answers.error().advice())};
-  for (std::size_t at = 0; at < answers->size(); ++at) {
-    const OffsetAnswer& answer = (*answers)[at];
-    if (answer.error)
-      return Problem{fmt::format("'{}' partition {} cannot be read: {}", answer.partition.topic,
-                                 answer.partition.partition, answer.error->message),
-                     "back up the other topics by name, and look at the broker's log"};
-    *into[at] = answer.offset;
-  }
-  for (BackupTopic& topic : backup.topics)
-    for (BackupPartition& partition : topic.partitions)
-      partition.end = std::max(partition.start, partition.end);  // retention may have come between the requests
-  return {};
-}
-
-/// The offsets from the oldest open transaction to the end, by topic. Other partitions have no entry.
-using HeldRanges = std::map<std::string, Ranges>;
-
-/// Gets the offsets to copy, and those that are held back.
-Outcome ask_ranges(const Session& session, const Admin& admin, Backup& backup, HeldRanges& held) {
-  // In this order, records that arrive between the questions do not look held back.
-  Backup whole = backup;
-  if (auto problem = ask_offsets(session, admin, true, whole)) return problem;
-  if (auto problem = ask_offsets(session, admin, false, backup)) return problem;
-  for (std::size_t at = 0; at < backup.topics.size(); ++at) {
-    const BackupTopic& topic = backup.topics[at];
-    for (std::size_t index = 0; index < topic.partitions.size(); ++index) {
-      const Range range{topic.partitions[index].end, whole.topics[at].partitions[index].end};
-      if (range.start < range.end) held[topic.name][static_cast<std::int32_t>(index)] = range;
-    }
-  }
-  return {};
-}
 
 /// Gets the retention and the cleanup.policy of each topic: its own settings, or the broker's defaults.
 Outcome ask_retention(const Session& session, const Admin& admin, Backup& backup) {
@@ -106,23 +57,22 @@ Outcome ask_retention(const Session& session, const Admin& admin, Backup& backup
   return {};
 }
 
-Outcome ask_schemas(const Session& session, const Admin& admin, Backup& backup) {
-  const auto problem = [](const Error& error) -> Outcome {
-    if (error.code == ErrorCode::unsupported || error.code == ErrorCode::unknown_topic) return {};
-    return Problem{"cannot read the schemas: " + error.message, std::string(error.advice())};
+void ask_schemas(const Session& session, const Admin& admin, Backup& backup) {
+  const auto lacks = [&](std::string_view what, const Error& error) {
+    if (error.code != ErrorCode::unsupported && error.code != ErrorCode::unknown_topic)
+      backup.lacks(what, error.message);
   };
   const auto listed = admin.schemas({}, session.timeout()).get();
-  if (!listed) return problem(listed.error());
+  if (!listed) return lacks("all schemas", listed.error());
   std::set<std::string> names;
   for (const TopicSchema& schema : *listed) names.insert(schema.topic);
   for (BackupTopic& topic : backup.topics) {
     if (!names.contains(topic.name)) continue;
     if (auto schemas = admin.schemas(topic.name, session.timeout()).get())
       topic.schemas = std::move(*schemas);
-    else if (auto failure = problem(schemas.error()))
-      return failure;
+    else
+      lacks(fmt::format("the schemas of '{}'", topic.name), schemas.error());
   }
-  return {};
 }
 
 // ---- The directory ----
@@ -177,6 +127,14 @@ class Destination {
 
 // ---- The verb ----
 
+Outcome drop_unreadable(const BackupCopy& copy, const Destination& target, Backup& backup) {
+  const std::vector<BackupTopic> before = backup.topics;
+  if (auto problem = leave_out_topics(copy.unreadable(), backup)) return problem;
+  for (const BackupTopic& topic : before)
+    if (backup.find(topic.name) == nullptr) target.remove(topic);
+  return {};
+}
+
 Outcome drop_gone(const Session& session, const Admin& admin, const std::vector<TopicInfo>& before,
                   std::set<std::string> gone, const Destination& target, Backup& backup) {
   auto now = admin.list_topics({}, session.timeout()).get();
@@ -197,18 +155,6 @@ Outcome drop_gone(const Session& session, const Admin& admin, const std::vector<
   return {};
 }
 
-void store_held(const HeldRanges& held, Backup& backup) {
-  for (BackupTopic& topic : backup.topics) {
-    if (!held.contains(topic.name)) continue;
-    for (const auto& [index, range] : held.at(topic.name)) {
-      BackupPartition& partition = topic.partitions[static_cast<std::size_t>(index)];
-      // The copy of a compacted partition reads on if the transaction ends meanwhile.
-      partition.held_from = std::max(range.start, partition.end);
-      partition.held_to = range.end;
-    }
-  }
-}
-
 int print_backup_json(const Session& session, const BackupOptions& given, const Backup& backup,
                       const ordered_json& lacking) {
   ordered_json told = backup_json(given.directory, backup);
@@ -221,7 +167,7 @@ int finish(const Session& session, const BackupOptions& given, const Backup& bac
   if (in_memory != 0)
     session.note(fmt::format("of {} only the settings are in it, and no records",
                              count_of(static_cast<std::uint64_t>(in_memory), "memory topic")));
-  const ordered_json lacking = warn_of_held(session, backup);
+  const ordered_json lacking = warn_of_lacks(session, backup);
   if (!lacking.empty())
     session.note("`sluice transaction list` shows the open transactions; back up again when they have ended");
   if (given.output == "json") return print_backup_json(session, given, backup, lacking);
@@ -241,37 +187,18 @@ bool has_users_or_rules(const Session& session, const Client& client) {
   return rows && !rows->entries.empty();
 }
 
-void note_what_is_left_out(const Session& session, const Client& client, bool has_platform) {
+void note_what_is_left_out(const Session& session, const Client& client) {
   const Admin admin = client.admin();
   // This prefix and this service have no rows, so each answer is only a revision. It is 1 until the first change.
   if (const auto catalog = admin.catalog("application", session.timeout()).get(); catalog && catalog->revision > 1)
-    session.note(has_platform ? "instances of services are not in the backup; they have to register again"
-                              : "instances and splits of services are not in the backup; --all adds the splits");
-  if (has_platform) return;
+    session.note(
+        "instances and splits of services are not in the backup; --all adds the splits, and what `service register` "
+        "has registered");
   if (const auto keys = admin.read_config({".sluice/"}, session.timeout()).get(); keys && keys->revision > 1)
     session.note("the configuration is not in the backup; --all adds it, and `sluice config export` prints it");
+  if (std::map<std::string, std::string> defaults; !ask_defaults(session, admin, defaults) && !defaults.empty())
+    session.note("the defaults for topics are not in the backup; --all adds them");
   if (has_users_or_rules(session, client)) session.note("users and rules are not in the backup; --all adds them");
-}
-
-void note_queues_left_out(const Session& session, const Admin& admin, const Backup& backup) {
-  std::set<std::string_view> copied;
-  for (const BackupTopic& topic : backup.topics) copied.insert(topic.name);
-  std::string names;
-  bool has_webhooks = false;
-  for (const QueueInfo& queue : queues_of_topic(session, admin, "")) {
-    if (std::ranges::none_of(queue.topics, [&](const std::string& topic) { return copied.contains(topic); })) continue;
-    if (is_webhook_queue(queue.name))
-      has_webhooks = true;
-    else
-      names += fmt::format("{}'{}'", names.empty() ? "" : ", ", visible(queue.name));
-  }
-  if (has_webhooks)
-    session.note("the jobs of webhooks are not in the backup. A restored webhook posts only new records");
-  if (names.empty()) return;
-  session.note(
-      fmt::format("queues are not in the backup: {}. Their done jobs would run again after `sluice restore`. "
-                  "Waiting and dead jobs are missing if their topic has deleted the record",
-                  names));
 }
 
 int complain_of_names(const Session& session, const Admin& admin, const std::vector<std::string>& names,
@@ -320,18 +247,19 @@ int back_up(Session& session, const BackupOptions& given) {
     return session.complain(problem.what + "; there is no backup", problem.next);
   };
   if (given.all)
-    if (auto problem = ask_platform(session, admin, true, backup.platform.emplace())) return failed(*problem);
-  if (auto problem = ask_groups(session, admin, backup)) return failed(*problem);
-  HeldRanges held;
-  if (auto problem = ask_ranges(session, admin, backup, held)) return failed(*problem);
+    if (auto problem = add_platform_to(session, admin, backup)) return failed(*problem);
+  ask_queues(session, admin, backup);
+  BackupCut cut;
+  if (auto problem = ask_cut(session, admin, interrupt, backup, cut)) return failed(*problem);
   if (auto problem = ask_retention(session, admin, backup)) return failed(*problem);
-  if (auto problem = ask_schemas(session, admin, backup)) return failed(*problem);
+  ask_schemas(session, admin, backup);
   if (auto problem = target.make(backup)) return failed(*problem);
   if (given.all)
     if (auto problem = write_platform(given.directory, *backup.platform)) return failed(*problem);
   if (auto problem = copy_topics_and_buckets(copy, given.directory, backup, crew)) return failed(*problem);
   progress.clear();
   if (!interrupt.raised()) {
+    if (auto problem = drop_unreadable(copy, target, backup)) return failed(*problem);
     if (auto problem = drop_gone(session, admin, *topics, copy.gone(), target, backup)) return failed(*problem);
     if (auto problem = check_buckets(session, interrupt, given.directory, backup)) return failed(*problem);
   }
@@ -339,16 +267,20 @@ int back_up(Session& session, const BackupOptions& given) {
     session.note("interrupted; there is no backup");
     return kInterrupted;
   }
-  if (given.names.empty()) note_what_is_left_out(session, *client, given.all);
-  note_queues_left_out(session, admin, backup);
+  if (given.names.empty() && !given.all) note_what_is_left_out(session, *client);
   for (const auto& [name, records] : copy.deleted())
     if (!copy.gone().contains(name))
       session.note(fmt::format("{} of '{}' {} deleted meanwhile, and {} not in the backup", count_of(records, "record"),
                                name, records == 1 ? "was" : "were", records == 1 ? "is" : "are"));
+  drop_other_positions(backup);
   lower_positions(backup);
-  store_held(held, backup);
+  fit_queues(backup);
+  store_cut(std::move(cut), backup);
   if (auto problem = target.keep()) return failed(*problem);
-  return finish(session, given, backup);
+  const int status = finish(session, given, backup);
+  if (!backup.incomplete) return status;
+  return session.complain("the backup can be restored, but it is not complete",
+                          "back up again when the cause of the warnings is gone");
 }
 
 int verify(Session& session, const BackupOptions& given) {
@@ -364,7 +296,7 @@ int verify(Session& session, const BackupOptions& given) {
   for (const Problem& problem : found.problems) (void)session.complain(problem.what, problem.next);
   if (!found.problems.empty()) return kFailed;
   for (const std::string& warning : found.warnings) session.note(warning);
-  const ordered_json lacking = warn_of_held(session, backup);
+  const ordered_json lacking = warn_of_lacks(session, backup);
   if (given.output == "json") return print_backup_json(session, given, backup, lacking);
   if (session.terminal.err)
     session.note(fmt::format("the backup of {} is whole{}", moment_text(backup.time_ms), other_parts_text(backup)));
@@ -380,17 +312,17 @@ Command backup_verb(Session& session) {
   verb.summary = "copy topics into a directory, while the broker serves";
   verb.details = {
       "Each topic is copied with its settings and all records that it has when the backup begins, at their offsets, "
-      "with "
-      "their times and headers. `sluice restore` makes the topics anew. The records are compressed, synced to the "
-      "disk, "
-      "and read back to check them. A backup that fails leaves nothing behind.",
-      "Of transactions only the committed records are copied, up to the oldest open one. A compacted partition is read "
-      "until the backup has caught up with its writers.",
+      "with their times and headers. `sluice restore` makes the topics anew. The records are compressed, synced to the "
+      "disk, and read back to check them. A topic that is damaged or not served is left out and named, and the exit "
+      "status is then 1.",
+      "Of transactions only the committed records are copied. The backup waits for open ones until --timeout. "
+      "A compacted partition is read until the backup has caught up with its writers.",
       "The topics 'objects.BUCKET.>' are a bucket, and 'objects.oci.>' has the images. They are copied together, with "
       "whole objects.",
       "Of memory topics only the settings are copied. The positions that consumer groups have in the copied topics "
-      "are part of the backup. Queues are not.",
-      "With --all, an administrator also copies the configuration, the routes, and the users with their rules. Such a "
+      "are part of the backup, and so are their queues.",
+      "With --all, an administrator also copies the defaults for topics, the configuration, the routes, the instances "
+      "of `service register`, and the users with their rules. Such a "
       "backup has passwords and the verifiers of secrets, so only its owner can read the files."};
   verb.arguments = {{"DIR", "a directory that is new or empty", &given->directory, true, Completes::files},
                     {"TOPIC", "names or patterns: `orders.*` one token, `orders.>` one or more [all]", &given->names,

@@ -67,9 +67,12 @@ Outcome enter_topics(const Session& session, const Admin& admin, std::vector<Top
       if (!names.contains(topic.name)) chosen.insert(place, std::move(topic));
     }
   }
-  for (const TopicInfo& topic : chosen)
+  for (const TopicInfo& topic : chosen) {
     backup.topics.push_back(
         {topic.name, topic.memory, -1, topic.settings, std::vector<BackupPartition>(topic.partitions.size())});
+    for (const PartitionInfo& partition : topic.partitions)
+      backup.topics.back().leader_epoch = std::max(backup.topics.back().leader_epoch, partition.leader_epoch);
+  }
   choose_topics(backup, [&](const std::string& name) { return names.contains(name); });
   warn_of_half_buckets(session, backup);
   return {};

@@ -14,6 +14,8 @@
 namespace sluice::cli {
 namespace {
 
+constexpr std::size_t kMostBytesBesideARecord = 32;
+
 void check_objects(const std::filesystem::path& directory, const Backup& backup, const BackupBucket& bucket,
                    const ChunkCensus& census, BackupCheck& found) {
   BucketContents contents;
@@ -47,11 +49,13 @@ BackupCheck check_backup(const std::filesystem::path& directory, const Backup& b
     const BackupPartition& partition = topic.partitions[partitions[nth].second];
     const std::int64_t oldest_ms =
         topic.retention_ms < 0 || !topic.has_policy("delete") ? 0 : now_ms - topic.retention_ms;
-    std::uint64_t too_old = 0, seen = 0;
+    std::uint64_t too_old = 0, seen = 0, bytes = 0;
     const auto census = censuses.find(partitions[nth].first);
     ReadMemory memory;
     auto problem =
         read_partition(directory, topic.name, partitions[nth].second, partition, memory, [&](const RecordView& record) {
+          bytes += kMostBytesBesideARecord + record.key.value_or(ByteSpan()).size() +
+                   record.value.value_or(ByteSpan()).size() + record.headers.size();
           too_old += record.timestamp_ms >= 0 && record.timestamp_ms < oldest_ms ? 1U : 0U;
           if (census == censuses.end()) return (++seen & 0xfff) != 0 || !crew.stopped();
           const std::lock_guard lock(mutex);
@@ -63,6 +67,7 @@ BackupCheck check_backup(const std::filesystem::path& directory, const Backup& b
     crew.did(partition.records(), partition.bytes);
     const std::lock_guard lock(mutex);
     if (problem) found.problems.push_back(std::move(*problem));
+    found.plain_bytes += bytes;
     found.too_old[partitions[nth].first] += too_old;
   });
   for (const BackupBucket& bucket : buckets)
@@ -71,7 +76,8 @@ BackupCheck check_backup(const std::filesystem::path& directory, const Backup& b
   return found;
 }
 
-nlohmann::ordered_json warn_of_held(const Session& session, const Backup& backup) {
+nlohmann::ordered_json warn_of_lacks(const Session& session, const Backup& backup) {
+  for (const std::string& warning : backup.warnings) session.note("warning: " + visible(warning));
   auto lacking = nlohmann::ordered_json::array();
   for (const BackupTopic& topic : backup.topics)
     for (std::size_t index = 0; index < topic.partitions.size(); ++index) {

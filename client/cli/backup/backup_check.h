@@ -16,12 +16,13 @@ struct BackupCheck {
   std::vector<Problem> problems;       ///< one for each damaged partition
   std::vector<std::uint64_t> too_old;  ///< for each topic: the number of records that are older than its retention
   std::vector<std::string> warnings;   ///< about objects that lack chunks, although the files are sound
+  std::uint64_t plain_bytes = 0;       ///< at most so many for all records, without compression
 };
 /// `now_ms` is the time from which the age of records counts.
 BackupCheck check_backup(const std::filesystem::path& directory, const Backup& backup, std::int64_t now_ms, Crew& crew);
 
-/// Warns of the offsets that open transactions have kept out of the backup, and returns them as a list.
-nlohmann::ordered_json warn_of_held(const Session& session, const Backup& backup);
+/// Warns of all that the backup lacks. Returns the offsets that open transactions have kept out, as a list.
+nlohmann::ordered_json warn_of_lacks(const Session& session, const Backup& backup);
 
 /// Returns a table of the backup's topics for people.
 std::string backup_table(const Backup& backup, bool colour);

@@ -27,12 +27,6 @@ Problem broker_problem(std::string_view attempt, const Error& error) {
   return {fmt::format("{}: {}", attempt, error.message), std::string(error.advice())};
 }
 
-Problem damage_at_broker(const TopicPartition& name, std::int64_t from, std::int64_t to) {
-  return {fmt::format("'{}' partition {} is damaged at the broker: its records {} to {} cannot be read", name.topic,
-                      name.partition, from, to - 1),
-          "back up the other topics by name, and look at the broker's log"};
-}
-
 }  // namespace
 
 /// The partitions that one subscription has to read, as indexes into the backup.
@@ -55,6 +49,15 @@ struct BackupCopy::Part {
         next(known.bytes == 0 ? known.start : known.end),
         end(census == nullptr ? known.end : share.end),
         file(of.directory_, name.topic, index, known.bytes == 0 ? BackupPartition{next, next} : known) {}
+  /// Makes the partition end without its other records. Its topic is then left out.
+  void give_up(std::string_view why) {
+    fault = fmt::format("partition {} cannot be read: {}", name.partition, why);
+    next = end;
+  }
+  void give_up_damaged(std::int64_t from, std::int64_t to) {
+    give_up(fmt::format("its records {} to {} are damaged at the broker", from, to - 1));
+  }
+
   const std::size_t topic;
   const TopicPartition name;
   ChunkCensus* const census;
@@ -65,6 +68,7 @@ struct BackupCopy::Part {
   int rounds = 1;
   PartitionWriter file;
   bool done = false;
+  std::string fault;
 };
 
 /// The partitions of one subscription.
@@ -112,7 +116,7 @@ Outcome BackupCopy::ask_ends(const BackupTopic& topic, std::vector<std::int64_t>
   for (std::int32_t index = 0; index < std::ssize(topic.partitions); ++index)
     queries.push_back({{topic.name, index}, Position::end()});
   const auto refused = [&](const Error& why) -> Outcome {
-    if (!is_gone(why)) return broker_problem(fmt::format("cannot ask for the offsets of '{}'", topic.name), why);
+    if (!is_gone(why)) unreadable_.emplace(topic.name, "cannot be read: " + why.message);
     gone_.insert(topic.name);
     into.clear();
     return {};
@@ -173,7 +177,11 @@ Outcome BackupCopy::copy_share(const Share& share) {
     const std::optional<Batch::Extent> extent = batch->extent();
     if (!extent) {
       if (auto problem = look_at_silent(parts, subscriber)) return problem;
-      if (std::chrono::steady_clock::now() - heard < timeout_) continue;
+      if (parts.left == 0 || std::chrono::steady_clock::now() - heard < timeout_) continue;
+      const std::size_t before = parts.left;
+      if (auto problem = end_unserved(parts)) return problem;
+      heard = std::chrono::steady_clock::now();
+      if (parts.left != before) continue;
       return Problem{fmt::format("the broker has sent nothing for {} s, and {} not whole",
                                  std::chrono::duration_cast<std::chrono::seconds>(timeout_).count(),
                                  count_of(parts.left, "partition") + (parts.left == 1 ? " is" : " are")),
@@ -217,6 +225,8 @@ Outcome BackupCopy::subscribe(Parts& parts, Subscriber& into) {
       if (!topics) return broker_problem("cannot list the topics", topics.error());
       for (const auto& [name, part] : parts.all)
         if (!std::ranges::binary_search(*topics, part->name.topic, {}, &TopicInfo::name)) end_gone(parts, *part);
+    } else if (auto problem = end_unserved(parts)) {
+      return problem;
     }
     if (parts.left == before) return broker_problem("cannot read the records", subscriber.error());
   }
@@ -240,10 +250,7 @@ Outcome BackupCopy::look_at_silent(Parts& parts, const Subscriber& subscriber) {
   for (const SubscriptionNotice& notice : notices) {
     Part* const part = parts.find(notice.partition);
     if (part == nullptr) continue;
-    if (notice.why && !is_gone(*notice.why))
-      return broker_problem(
-          fmt::format("cannot read '{}' partition {}", notice.partition.topic, notice.partition.partition),
-          *notice.why);
+    if (notice.why && !is_gone(*notice.why)) part->give_up(notice.why->message);
     end_gone(parts, *part);
   }
   return {};
@@ -252,7 +259,10 @@ Outcome BackupCopy::look_at_silent(Parts& parts, const Subscriber& subscriber) {
 Outcome BackupCopy::take(Part& part, const Batch& batch, const Batch::Extent& extent) {
   // Compaction may have replaced a record by one behind the end that the partition had at first.
   if (part.compacted) part.end = batch.high_watermark();
-  if (extent.damaged) return damage_at_broker(part.name, extent.from, extent.to);
+  if (extent.damaged) {
+    part.give_up_damaged(extent.from, extent.to);
+    return {};
+  }
   if (auto problem = skip_to(part, std::max(part.next, std::min(extent.from, part.end)))) return problem;
   const std::uint64_t before = part.file.written().bytes;
   std::uint64_t records = 0;
@@ -286,7 +296,10 @@ Outcome BackupCopy::skip_to(Part& part, std::int64_t offset) const {
   if (offset == part.next) return {};
   auto start = client_.admin().offsets({{part.name, Position::start()}}, timeout_).get();
   if (!start) return broker_problem("cannot read the records", start.error());
-  if (start->front().offset < offset) return damage_at_broker(part.name, part.next, offset);
+  if (start->front().offset < offset) {
+    part.give_up_damaged(part.next, offset);
+    return {};
+  }
   part.next = offset;
   return part.file.begin_anew(offset);
 }
@@ -296,9 +309,30 @@ void BackupCopy::end_gone(Parts& parts, Part& part) {
   --parts.left;
   const std::lock_guard lock(mutex_);
   gone_.insert(part.name.topic);
+  if (!part.fault.empty()) unreadable_.emplace(part.name.topic, part.fault);
+}
+
+/// Ends the partitions that have stopped, or have lost their leader.
+Outcome BackupCopy::end_unserved(Parts& parts) {
+  std::vector<OffsetQuery> queries;
+  for (const auto& [name, part] : parts.all)
+    if (!part->done) queries.push_back({part->name, Position::end()});
+  const auto answers = client_.admin().offsets(std::move(queries), timeout_).get();
+  if (!answers) return broker_problem("cannot read the records", answers.error());
+  for (const OffsetAnswer& answer : *answers) {
+    Part* const part = parts.find(answer.partition);
+    if (part == nullptr || !answer.error) continue;
+    if (!is_gone(*answer.error)) part->give_up(answer.error->message);
+    end_gone(parts, *part);
+  }
+  return {};
 }
 
 Outcome BackupCopy::end_of(Parts& parts, Part& part) {
+  if (!part.fault.empty()) {
+    end_gone(parts, part);
+    return {};
+  }
   part.done = true;
   --parts.left;
   if (auto problem = part.census == nullptr ? part.file.finish() : part.file.sync()) return problem;

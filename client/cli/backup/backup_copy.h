@@ -33,8 +33,10 @@ class BackupCopy {
   Outcome copy_anew(std::size_t topic);
   /// Extends the files of a bucket's data up to the present ends, and enters the new chunks. It reads nothing back.
   Outcome copy_on(std::size_t topic, ChunkCensus& census, const IsGarbage& is_garbage);
-  /// The topics that were deleted meanwhile. They are not in the backup.
+  /// The topics that were deleted meanwhile, or can't be read. They are not in the backup.
   const std::set<std::string>& gone() const { return gone_; }
+  /// The reasons why topics can't be read.
+  const std::map<std::string, std::string>& unreadable() const { return unreadable_; }
   /// The number of records that were deleted meanwhile, by topic. They are not in the backup either.
   const std::map<std::string, std::uint64_t>& deleted() const { return deleted_; }
 
@@ -54,6 +56,7 @@ class BackupCopy {
   Outcome skip_to(Part& part, std::int64_t offset) const;
   Outcome end_of(Parts& parts, Part& part);
   void end_gone(Parts& parts, Part& part);
+  Outcome end_unserved(Parts& parts);
   void fail(Problem problem);
 
   const Client client_;
@@ -64,6 +67,7 @@ class BackupCopy {
   std::mutex mutex_;
   Outcome problem_;  ///< the first problem
   std::set<std::string> gone_;
+  std::map<std::string, std::string> unreadable_;
   std::map<std::string, std::uint64_t> deleted_;
 };
 

@@ -7,41 +7,51 @@
 namespace sluice::cli {
 namespace {
 
-constexpr std::size_t kPositionsAtOnce = 500;  ///< this many with the longest names fit into one request
+/// Takes the positions that fit into one request out of `rest`.
+std::vector<GroupPosition> take_some_positions(std::vector<GroupPosition>& rest) {
+  constexpr std::size_t kMostBytes = 128U << 10, kBytesOfNameAndOffset = 280;
+  std::vector<GroupPosition> some;
+  for (std::size_t bytes = 0; !rest.empty() && bytes < kMostBytes; rest.pop_back()) {
+    bytes += kBytesOfNameAndOffset + rest.back().metadata.size();
+    some.push_back(std::move(rest.back()));
+  }
+  return some;
+}
 
-const BackupTopic* topic_of(const Backup& backup, const std::string& name) {
-  const auto found = std::ranges::find(backup.topics, name, &BackupTopic::name);
-  return found == backup.topics.end() ? nullptr : &*found;
+std::vector<GroupInfo> groups_to_save(const Session& session, const Admin& admin, Backup& backup) {
+  auto groups = admin.list_groups(session.timeout()).get();
+  if (!groups && groups.error().code != ErrorCode::unsupported) {
+    backup.lacks("the positions of the consumer groups that are not served", groups.error().message);
+    groups = admin.list_served_groups(session.timeout()).get();
+  }
+  return groups ? std::move(*groups) : std::vector<GroupInfo>();
 }
 
 }  // namespace
 
-Outcome ask_groups(const Session& session, const Admin& admin, Backup& backup) {
-  const auto failed = [](const Error& error) {
-    return Problem{"cannot read the positions of consumer groups: " + error.message, std::string(error.advice())};
-  };
-  const auto groups = admin.list_groups(session.timeout()).get();
-  if (!groups && groups.error().code == ErrorCode::unsupported) return {};
-  if (!groups) return failed(groups.error());
-  for (const GroupInfo& group : *groups) {
+std::set<std::string> ask_groups(const Session& session, const Admin& admin, Backup& backup) {
+  std::set<std::string> in_transactions;
+  for (const GroupInfo& group : groups_to_save(session, admin, backup)) {
     const auto told = admin.describe_group(group.name, session.timeout()).get();
-    if (!told && told.error().code == ErrorCode::unknown_group) continue;  // deleted since
-    if (!told) return failed(told.error());
+    if (!told && told.error().code != ErrorCode::unknown_group)
+      backup.lacks(fmt::format("the positions of the group '{}'", group.name), told.error().message);
+    if (!told) continue;
     BackupGroup saved{group.name, {}, told->muted};
     for (const GroupPartition& partition : told->partitions) {
-      const BackupTopic* const topic = topic_of(backup, partition.partition.topic);
+      const BackupTopic* const topic = backup.find(partition.partition.topic);
       if (topic != nullptr && !topic->memory && partition.position >= 0)
-        saved.positions.push_back({partition.partition, partition.position});
+        saved.positions.push_back({partition.partition, partition.position, partition.metadata});
+      if (topic != nullptr && !told->transactions.empty()) in_transactions.insert(topic->name);
     }
     if (!saved.positions.empty()) backup.groups.push_back(std::move(saved));
   }
-  return {};
+  return in_transactions;
 }
 
 void lower_positions(Backup& backup) {
   for (BackupGroup& group : backup.groups)
     for (GroupPosition& position : group.positions) {
-      const BackupTopic* const topic = topic_of(backup, position.partition.topic);
+      const BackupTopic* const topic = backup.find(position.partition.topic);
       const auto index = static_cast<std::size_t>(position.partition.partition);
       if (topic != nullptr && index < topic->partitions.size())
         position.offset = std::min(position.offset, topic->partitions[index].end);
@@ -65,10 +75,8 @@ bool restore_groups(const Session& session, const Admin& admin, const Backup& ba
   for (const BackupGroup& group : backup.groups) {
     std::vector<GroupPosition> positions = group.positions;
     std::erase_if(positions, [&](const GroupPosition& one) { return !restored.contains(one.partition.topic); });
-    for (std::size_t at = 0; at < positions.size(); at += kPositionsAtOnce) {
-      const auto from = positions.begin() + static_cast<std::ptrdiff_t>(at);
-      const auto size = static_cast<std::ptrdiff_t>(std::min(kPositionsAtOnce, positions.size() - at));
-      const auto done = admin.set_group_positions(group.name, {from, from + size}, session.timeout()).get();
+    for (std::vector<GroupPosition> rest = positions; !rest.empty();) {
+      const auto done = admin.set_group_positions(group.name, take_some_positions(rest), session.timeout()).get();
       if (done) continue;
       all = false;
       if (done.error().code == ErrorCode::unsupported)

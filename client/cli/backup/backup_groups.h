@@ -10,7 +10,8 @@ namespace sluice::cli {
 
 /// Adds the positions that all groups have in the backup's topics. Call this before the ends of the topics are read, so
 /// that no position is behind what the backup has. A broker of an earlier release has no groups.
-Outcome ask_groups(const Session& session, const Admin& admin, Backup& backup);
+/// Returns the topics whose groups wait for a transaction, which may still move their positions.
+std::set<std::string> ask_groups(const Session& session, const Admin& admin, Backup& backup);
 /// Lowers positions to the ends of their partitions. A backup leaves out the markers and fillers behind the last record.
 void lower_positions(Backup& backup);
 

@@ -28,6 +28,8 @@ inline nlohmann::ordered_json backup_json(const std::string& directory, const Ba
                                  {"time_ms", backup.time_ms},  {"records", backup.records()},
                                  {"bytes", backup.bytes()},    {"topics", std::move(topics)},
                                  {"groups", std::move(groups)}};
+  for (const BackupQueue& queue : backup.queues) told["queues"].push_back(queue.name);
+  if (!backup.warnings.empty()) told["warnings"] = backup.warnings;
   if (backup.platform) {
     const PlatformCounts counts = counts_of(*backup.platform);
     told["platform"] = {
@@ -50,6 +52,7 @@ inline std::string names_text(const std::vector<std::string>& names) {
 /// `, with the positions of 2 groups`, and the part of --all. It is empty for topics alone.
 inline std::string other_parts_text(const Backup& backup) {
   std::string text = backup.groups.empty() ? "" : ", with the positions of " + count_of(backup.groups.size(), "group");
+  if (!backup.queues.empty()) text += ", with " + count_of(backup.queues.size(), "queue");
   if (!backup.platform) return text;
   const PlatformCounts counts = counts_of(*backup.platform);
   if (counts.policies != 0) text += ", with the policies of " + count_of(counts.policies, "service");

@@ -14,8 +14,10 @@
 
 #include "client/cli/backup/backup_platform.h"
 #include "client/cli/backup/bucket_contents.h"
+#include "client/cli/backup/queue_json.h"
 #include "client/cli/base/output.h"
 #include "client/cli/base/terminal.h"
+#include "protocol/base/base64.h"
 #include "protocol/base/topic_pattern.h"
 
 namespace sluice::cli {
@@ -51,6 +53,7 @@ ordered_json to_json(const BackupTopic& topic) {
   ordered_json told = {{"name", topic.name},
                        {"storage", topic.memory ? "memory" : "log"},
                        {"retention_ms", topic.retention_ms},
+                       {"leader_epoch", topic.leader_epoch},
                        {"settings", std::move(settings)},
                        {"partitions", std::move(partitions)}};
   for (const TopicSchema& one : topic.schemas)
@@ -61,10 +64,12 @@ ordered_json to_json(const BackupTopic& topic) {
 
 ordered_json to_json(const BackupGroup& group) {
   ordered_json positions = ordered_json::array();
-  for (const GroupPosition& position : group.positions)
+  for (const GroupPosition& position : group.positions) {
     positions.push_back({{"topic", position.partition.topic},
                          {"partition", position.partition.partition},
                          {"offset", position.offset}});
+    if (!position.metadata.empty()) positions.back()["metadata"] = to_base64(position.metadata);
+  }
   ordered_json saved = {{"name", group.name}, {"positions", std::move(positions)}};
   if (group.muted) saved["muted"] = true;
   return saved;
@@ -102,6 +107,7 @@ BackupTopic topic_from(const json& from) {
   topic.name = from.at("name").get<std::string>();
   if (!is_topic_name(topic.name)) throw std::string("a topic has an impossible name");
   topic.memory = from.at("storage").get<std::string>() == "memory";
+  topic.leader_epoch = from.value("leader_epoch", -1);
   topic.retention_ms = from.at("retention_ms").get<std::int64_t>();
   for (const auto& [name, value] : from.at("settings").items())
     topic.settings.push_back({name, value.get<std::string>()});
@@ -117,7 +123,8 @@ BackupGroup group_from(const json& from) {
   BackupGroup group{from.at("name").get<std::string>(), {}, from.value("muted", false)};
   for (const json& position : from.at("positions"))
     group.positions.push_back({{position.at("topic").get<std::string>(), position.at("partition").get<std::int32_t>()},
-                               position.at("offset").get<std::int64_t>()});
+                               position.at("offset").get<std::int64_t>(),
+                               from_base64(position.value("metadata", "")).value_or("")});
   return group;
 }
 
@@ -136,6 +143,9 @@ Outcome parse(const std::filesystem::path& path, Backup& into) {
     for (const json& topic : read.at("topics")) into.topics.push_back(topic_from(topic));
     if (read.contains("groups"))
       for (const json& group : read.at("groups")) into.groups.push_back(group_from(group));
+    into.knows_queues = read.contains("queues");
+    for (const json& queue : read.value("queues", json::array())) into.queues.push_back(saved_queue_from(queue));
+    into.warnings = read.value("warnings", std::vector<std::string>());
     if (read.contains("platform_crc32c")) into.platform.emplace().crc = read.at("platform_crc32c").get<std::string>();
   } catch (const json::exception& error) {
     return damaged(error.what());
@@ -178,6 +188,14 @@ std::uint64_t BackupTopic::records() const {
 std::uint64_t BackupTopic::bytes() const {
   return sum_of(partitions, [](const auto& part) { return part.bytes; });
 }
+void Backup::lacks(std::string_view what, std::string_view why) {
+  warnings.push_back(fmt::format("the backup lacks {}: {}", what, why));
+  incomplete = true;
+}
+const BackupTopic* Backup::find(const std::string& topic) const {
+  const auto found = std::ranges::lower_bound(topics, topic, {}, &BackupTopic::name);
+  return found == topics.end() || found->name != topic ? nullptr : &*found;
+}
 std::uint64_t Backup::records() const {
   return sum_of(topics, [](const auto& topic) { return topic.records(); });
 }
@@ -219,6 +237,9 @@ Outcome write_manifest(const std::filesystem::path& directory, const Backup& bac
       {"time_ms", backup.time_ms},
       {"topics", std::move(topics)},
       {"groups", std::move(groups)}};
+  manifest["queues"] = ordered_json::array();
+  for (const BackupQueue& queue : backup.queues) manifest["queues"].push_back(saved_queue_json(queue));
+  if (!backup.warnings.empty()) manifest["warnings"] = backup.warnings;
   if (backup.platform) manifest["platform_crc32c"] = backup.platform->crc;
   const std::filesystem::path path = directory / kManifest, unfinished = directory / "manifest.json.unfinished";
   const int fd = open(unfinished.c_str(), O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC, 0666);
@@ -251,17 +272,22 @@ Outcome read_manifest(const std::filesystem::path& directory, const std::vector<
     return Problem{fmt::format("{} is too large for a manifest", path_text(path)), "use another backup"};
   if (auto problem = parse(path, into)) return problem;
   if (auto problem = choose(names_and_patterns, into)) return problem;
-  drop_other_positions(into);
   if (!names_and_patterns.empty()) into.platform.reset();
+  drop_other_positions(into);
   return into.platform ? read_platform(directory, *into.platform) : Outcome();
 }
 
 void drop_other_positions(Backup& backup) {
   for (BackupGroup& group : backup.groups)
-    std::erase_if(group.positions, [&](const GroupPosition& position) {
-      return std::ranges::find(backup.topics, position.partition.topic, &BackupTopic::name) == backup.topics.end();
-    });
+    std::erase_if(group.positions,
+                  [&](const GroupPosition& position) { return backup.find(position.partition.topic) == nullptr; });
   std::erase_if(backup.groups, [](const BackupGroup& group) { return group.positions.empty(); });
+  const auto is_left_out = [&](const SavedJobs& jobs) { return backup.find(jobs.topic) == nullptr; };
+  // A queue that never had a topic belongs to the platform.
+  std::erase_if(backup.queues, [&](const BackupQueue& queue) {
+    return queue.partitions.empty() ? !backup.platform : std::ranges::all_of(queue.partitions, is_left_out);
+  });
+  for (BackupQueue& queue : backup.queues) std::erase_if(queue.partitions, is_left_out);
 }
 
 }  // namespace sluice::cli

@@ -17,6 +17,7 @@
 // A partition that ends before an open transaction has the missing offsets as "held_from" and "held_to".
 // A topic with schemas also has "schemas": [{"part": "value", "name": "order.proto", "message": "", "texts": ["..."]}].
 // A muted group also has `"muted": true`.
+// docs/internals/storage.md describes `queues`, `warnings` and the other fields that earlier releases lack and ignore.
 // `groups` is missing in backups of early releases. With --all, `platform_crc32c` is the CRC of platform.json.
 // Invariant: a directory without a manifest is not a backup. All data that is read from a backup is untrusted.
 #pragma once
@@ -26,6 +27,7 @@
 #include <sluice/discovery.h>
 #include <sluice/error.h>
 #include <sluice/inspection.h>
+#include <sluice/queues.h>
 
 #include <cstdint>
 #include <filesystem>
@@ -60,6 +62,7 @@ struct BackupTopic {
   std::vector<Setting> settings;
   std::vector<BackupPartition> partitions;
   std::vector<TopicSchema> schemas = {};
+  std::int32_t leader_epoch = -1;  ///< the highest one of its partitions
   /// Whether its cleanup.policy has this word.
   bool has_policy(std::string_view word) const;
   bool has_gaps() const;
@@ -71,11 +74,23 @@ struct BackupGroup {
   std::vector<GroupPosition> positions;
   bool muted = false;
 };
+struct BackupQueue {
+  std::string name;
+  std::vector<Setting> settings = {};
+  std::vector<SavedJobs> partitions = {};
+};
+/// A program that somebody else has registered, such as a database.
+struct BackupInstance {
+  RegisterOptions options;
+  std::optional<std::string> drain_reason = {};
+};
 /// The part that `--all` adds.
 struct BackupPlatform {
   std::vector<ConfigWrite> config, auth;  ///< each has a value
   std::map<std::string, std::vector<RoutePart>> routes;
   std::map<std::string, ServicePolicy> policies;
+  std::map<std::string, std::string> topic_defaults;
+  std::vector<BackupInstance> instances;
   bool requires_login = false, requires_tls = false;
   std::string crc;  ///< of its file, in hexadecimal digits
 };
@@ -85,6 +100,12 @@ struct Backup {
   std::vector<BackupTopic> topics;  ///< ordered by name
   std::vector<BackupGroup> groups;  ///< consumer groups, with their positions in these topics
   std::optional<BackupPlatform> platform = {};
+  std::vector<BackupQueue> queues = {};
+  bool knows_queues = true;                ///< false: an earlier release has made it
+  std::vector<std::string> warnings = {};  ///< about the things that it lacks; each command repeats them
+  bool incomplete = false;                 ///< a fault has kept something out, so `backup` exits with 1; not stored
+  void lacks(std::string_view what, std::string_view why);
+  const BackupTopic* find(const std::string& topic) const;
   std::uint64_t records() const;
   std::uint64_t bytes() const;
 };
@@ -101,7 +122,7 @@ Outcome write_manifest(const std::filesystem::path& directory, const Backup& bac
 Outcome read_manifest(const std::filesystem::path& directory, const std::vector<std::string>& names_and_patterns,
                       Backup& into);
 
-/// Drops the positions in topics that are left out, and the groups that have no others.
+/// Drops the positions and jobs in topics that are left out, and the groups and queues that have no others.
 void drop_other_positions(Backup& backup);
 
 }  // namespace sluice::cli

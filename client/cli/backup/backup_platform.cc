@@ -12,6 +12,8 @@
 
 #include "broker/core/access/issuer_rows.h"
 #include "broker/core/access/rows.h"
+#include "client/cli/backup/backup_defaults.h"
+#include "client/cli/backup/backup_instances.h"
 #include "client/cli/base/output.h"
 #include "client/cli/services/policy.h"
 #include "client/cli/services/shares.h"
@@ -111,6 +113,18 @@ Outcome ask_platform(const Session& session, const Admin& admin, bool with_verif
   return ask_auth(session, admin, with_verifiers, into);
 }
 
+Outcome add_platform_to(const Session& session, const Admin& admin, Backup& backup) {
+  BackupPlatform& platform = backup.platform.emplace();
+  if (auto problem = ask_platform(session, admin, true, platform)) return problem;
+  const auto catalog = admin.catalog({}, session.timeout()).get();
+  if (!catalog) return unread("the instances", catalog.error());
+  save_instances(*catalog, platform, backup.warnings);
+  if (const std::size_t others = catalog->instances.size() - platform.instances.size(); others != 0)
+    session.note(
+        fmt::format("the backup leaves out {} of services, which must register again", count_of(others, "instance")));
+  return ask_defaults(session, admin, platform.topic_defaults);
+}
+
 Outcome write_platform(const std::filesystem::path& directory, BackupPlatform& platform) {
   json routes = json::object();
   for (const auto& [service, split] : platform.routes)
@@ -124,6 +138,8 @@ Outcome write_platform(const std::filesystem::path& directory, BackupPlatform& p
   for (const auto& [service, policy] : platform.policies)
     all["policies"][service] = {
         {"mesh", mesh_policy_word(policy.mesh)}, {"deadline_ms", policy.deadline.count()}, {"retry", policy.retry}};
+  if (!platform.topic_defaults.empty()) all["topic_defaults"] = platform.topic_defaults;
+  for (const BackupInstance& one : platform.instances) all["instances"].push_back(saved_instance_json(one));
   const std::string text = all.dump(1, ' ', false, json::error_handler_t::replace) + "\n";
   const std::filesystem::path path = directory / kPlatformFile;
   const int fd = open(path.c_str(), O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC, 0600);
@@ -166,6 +182,8 @@ Outcome read_platform(const std::filesystem::path& directory, BackupPlatform& in
       into.policies[service] = {*mesh, std::chrono::milliseconds(policy.at("deadline_ms").get<std::int64_t>()),
                                 policy.at("retry").get<bool>()};
     }
+    if (all.contains("topic_defaults")) all.at("topic_defaults").get_to(into.topic_defaults);
+    for (const json& one : all.value("instances", json::array())) into.instances.push_back(saved_instance_from(one));
     into.requires_login = all.at("requires_login").get<bool>();
     into.requires_tls = all.at("requires_tls").get<bool>();
   } catch (const json::exception& wrong) {

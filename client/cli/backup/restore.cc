@@ -9,14 +9,17 @@
 #include <numeric>
 
 #include "client/cli/backup/backup_check.h"
+#include "client/cli/backup/backup_defaults.h"
 #include "client/cli/backup/backup_groups.h"
+#include "client/cli/backup/backup_instances.h"
 #include "client/cli/backup/backup_json.h"
 #include "client/cli/backup/restore_platform.h"
+#include "client/cli/backup/restore_queues.h"
+#include "client/cli/backup/restore_room.h"
 #include "client/cli/backup/restore_topic.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/gateway/webhook_queue.h"
 #include "client/cli/verbs.h"
-#include "client/telemetry/topics.h"
 #include "protocol/native/connection_line.h"
 #include "protocol/platform/bucket_names.h"
 #include "protocol/platform/setting_units.h"
@@ -64,6 +67,13 @@ Outcome change_settings(const RestoreOptions& given, Backup& backup) {
   return {};
 }
 
+void leave_out_groups(const Session& session, Backup& backup) {
+  backup.groups.clear();
+  std::vector<std::string> names;
+  for (const BackupQueue& queue : std::exchange(backup.queues, {})) names.push_back(visible(queue.name));
+  if (!names.empty()) session.note("these queues are left out, and begin as their `from` says: " + names_text(names));
+}
+
 /// Refuses topics that already exist, or removes them from `backup`.
 Outcome meet_existing(const Session& session, const Admin& admin, const RestoreOptions& given, Backup& backup) {
   const auto there = admin.list_topics({}, session.timeout()).get();
@@ -102,6 +112,9 @@ Outcome meet_existing(const Session& session, const Admin& admin, const RestoreO
                        of_buckets};
   std::erase_if(backup.topics,
                 [&](const BackupTopic& topic) { return std::ranges::binary_search(existing, topic.name); });
+  for (const BackupQueue& queue : backup.queues)
+    if (std::ranges::any_of(queue.partitions, [&](const SavedJobs& jobs) { return !backup.find(jobs.topic); }))
+      session.note(fmt::format("the queue '{}' is not restored in the topics that exist", visible(queue.name)));
   drop_other_positions(backup);
   return {};
 }
@@ -120,39 +133,6 @@ Outcome check_reach(const Session& session, const Admin& admin, const Backup& ba
   return Problem{
       fmt::format("the cluster has {} nodes, and an admin socket reaches only its own node", cluster->members.size()),
       "use an address or a connection line, or restore into the first node before the others join"};
-}
-
-/// Checks that the broker has room for all topics together.
-Outcome ask_for_room(const Session& session, const Admin& admin, const Backup& backup) {
-  const auto status = admin.status(session.timeout()).get();
-  if (!status) return {};  // an earlier release does not support status(); each topic is still checked below
-  for (const BrokerProblem& problem : status->problems)
-    if (problem.code == "disk_full") return Problem{problem.text, problem.advice};
-  std::uint64_t partitions = 0;
-  for (const BackupTopic& topic : backup.topics) partitions += topic.partitions.size();
-  if (status->max_partitions == 0 || status->partitions + partitions <= status->max_partitions) return {};
-  return Problem{fmt::format("the backup has {}, and the broker has {} and takes {}", count_of(partitions, "partition"),
-                             count_text(status->partitions), count_text(status->max_partitions)),
-                 "raise topics.max_partitions of the broker, or restore fewer topics by name"};
-}
-
-/// Checks that the budget for telemetry has shares for all topics together.
-Outcome ask_for_shares(const Session& session, const Admin& admin, const Backup& backup) {
-  std::uint64_t all = 0, of_logs = 0;
-  for (const BackupTopic& topic : backup.topics) {
-    if (!has_share(topic)) continue;
-    all += topic.partitions.size();
-    if (topic.name.starts_with(telemetry::kLogTopics)) of_logs += topic.partitions.size();
-  }
-  if (all == 0) return {};
-  const auto report = admin.report(session.timeout()).get();
-  if (!report) return {};
-  const std::uint64_t missing = std::max(all - std::min(all, report->free_telemetry_shares.value_or(all)),
-                                         of_logs - std::min(of_logs, report->free_log_shares.value_or(of_logs)));
-  if (missing == 0) return {};
-  return Problem{fmt::format("the backup has {} of telemetry, and the broker's budget has no share left for {} of them",
-                             count_of(all, "partition"), count_text(missing)),
-                 "raise telemetry.disk_percent of the broker, or restore fewer topics by name"};
 }
 
 /// Asks the broker whether it would create the topics.
@@ -251,7 +231,7 @@ std::vector<RestoreState> restore_all(Session& session, const RestoreOptions& gi
     const auto client = session.connect();
     lock.unlock();
     if (!client) return crew.begin_no_more();
-    const RestoreContext context{*client, given.directory, session.timeout(), crew};
+    const RestoreContext context{*client, given.directory, session.timeout(), crew, backup.queues};
     for (std::size_t nth = first; nth < order.size() && crew.goes_on(); nth += clients) {
       const std::size_t at = order[nth];
       if (auto problem = buckets.contains(at) ? restore_bucket(context, backup, buckets.at(at), states)
@@ -274,9 +254,33 @@ void restore_schemas(const Session& session, const Admin& admin, const BackupTop
                                visible(schema.name), visible(set.error().message)));
 }
 
+/// New records get the offsets of lost ones. Consumers notice that by a higher leader epoch, but a key's revision has none.
+void warn_of_running_programs(const Session& session, const Admin& admin, const Backup& backup) {
+  const auto there = admin.list_topics({}, session.timeout()).get();
+  if (!there) return;
+  std::vector<std::string> low, with_keys;
+  for (const TopicInfo& topic : *there) {
+    const BackupTopic* const saved = backup.find(topic.name);
+    if (saved == nullptr) continue;
+    const auto is_low = [&](const PartitionInfo& one) {
+      return one.leader_epoch >= 0 && one.leader_epoch <= saved->leader_epoch;
+    };
+    if (std::ranges::any_of(topic.partitions, is_low)) low.push_back(topic.name);
+    if (saved->has_policy("compact") && !bucket_of_topic(topic.name)) with_keys.push_back(topic.name);
+  }
+  if (!low.empty())
+    session.note(
+        fmt::format("warning: the leader epochs of {} are not above the old ones. Restart Kafka consumers that have "
+                    "kept running, because they could skip records",
+                    names_text(low)));
+  if (!with_keys.empty())
+    session.note(fmt::format("the revisions of keys in {} can come again, so restart the programs that hold an old one",
+                             names_text(with_keys)));
+}
+
 bool add_platform(const Session& session, const Client& client, const RestoreOptions& given,
-                  const BackupPlatform& platform) {
-  restore_webhook_queues(session, client, platform.config);
+                  const BackupPlatform& platform, const std::set<std::string>& saved_queues) {
+  restore_webhook_queues(session, client, platform.config, saved_queues);
   const Outcome problem = restore_platform(session, client.admin(), platform);
   if (problem)
     (void)session.complain(
@@ -300,10 +304,14 @@ int restore(Session& session, const RestoreOptions& given) {
   const auto refused = [&](const Problem& problem) {
     return session.complain(problem.what + "; nothing was changed", problem.next);
   };
+  if (given.without_groups) leave_out_groups(session, backup);
+  // An earlier run may have restored the topics of these queues.
+  std::set<std::string> saved_queues;
+  for (const BackupQueue& queue : backup.queues) saved_queues.insert(queue.name);
   if (auto problem = meet_existing(session, admin, given, backup)) return refused(*problem);
   if (auto problem = check_reach(session, admin, backup)) return refused(*problem);
-  if (given.without_groups) backup.groups.clear();
   if (auto problem = check_groups(session, admin, backup)) return refused(*problem);
+  if (auto problem = check_queues(session, admin, backup)) return refused(*problem);
   if (auto problem = ask_for_room(session, admin, backup)) return refused(*problem);
   if (auto problem = ask_for_shares(session, admin, backup)) return refused(*problem);
   if (auto problem = ask_for_gaps(session, admin, backup)) return refused(*problem);
@@ -325,15 +333,20 @@ int restore(Session& session, const RestoreOptions& given) {
     return kInterrupted;
   }
   if (!found.problems.empty()) return refused(found.problems.front());
+  if (auto problem = ask_for_disk_space(session, admin, given.directory, backup, found.plain_bytes))
+    return refused(*problem);
   warn_of_old(session, found);
   for (const std::string& warning : found.warnings) session.note(warning);
-  warn_of_held(session, backup);
+  warn_of_lacks(session, backup);
   if (given.dry_run) {
     if (given.output == "json") return session.print(json_text(backup_json(given.directory, backup)));
     session.note(fmt::format("this would be restored{}:", other_parts_text(backup)));
     return session.print(backup_table(backup, session.terminal.colour_out));
   }
 
+  if (backup.platform)
+    if (auto problem = restore_defaults(session, admin, backup.platform->topic_defaults)) return refused(*problem);
+  if (auto problem = create_queues(session, admin, backup)) return session.complain(problem->what, problem->next);
   Progress progress(session.terminal.err, "restored");
   Crew crew(interrupt, progress);
   std::vector<Problem> problems;
@@ -346,12 +359,15 @@ int restore(Session& session, const RestoreOptions& given) {
   for (const BackupTopic& topic : backup.topics)
     if (restored.contains(topic.name)) restore_schemas(session, admin, topic);
   const bool has_groups = restore_groups(session, admin, backup, restored);
+  for (const BackupQueue& queue : backup.queues) warn_of_jobs_without_room(session, admin, queue);
+  const bool has_instances = !backup.platform || restore_instances(session, admin, backup.platform->instances);
+  warn_of_running_programs(session, admin, backup);
   // The users come last, because a service that logs in would write to topics that are not whole.
-  const bool has_platform =
-      !backup.platform || (restored.size() == states.size() && add_platform(session, *client, given, *backup.platform));
+  const bool has_platform = !backup.platform || (restored.size() == states.size() &&
+                                                 add_platform(session, *client, given, *backup.platform, saved_queues));
   if (!has_platform) backup.platform.reset();
   const int status = finish(session, given, backup, states, interrupt.raised());
-  return status == kDone && !(has_groups && has_platform) ? kFailed : status;
+  return status == kDone && !(has_groups && has_instances && has_platform) ? kFailed : status;
 }
 
 }  // namespace
@@ -368,8 +384,10 @@ Command restore_verb(Session& session) {
       "A topic gets its own settings when all its records are there. The broker then deletes records that are older "
       "than "
       "its retention: `--set retention.ms=-1` keeps them.",
-      "Consumer groups get their positions in these topics back. They must have no members meanwhile.",
-      "A backup that was made with --all also restores the configuration, the routes, and the users with their secrets "
+      "Consumer groups get their positions in these topics back, and queues their jobs. They must have no members or "
+      "workers meanwhile.",
+      "A backup that was made with --all also restores the defaults for topics, the configuration, the routes, the "
+      "instances of `service register`, and the users with their secrets "
       "and rules. That needs an administrator. A user that exists stays as it is. If you name topics, only these are "
       "restored.",
       "Let nobody write to a topic while it is restored: its records would get other offsets. The restore notices it "
@@ -381,7 +399,7 @@ Command restore_verb(Session& session) {
       known_as("-c,--config", {"--set", "NAME=VALUE",
                                "another setting for all topics but those of buckets, as often as needed", &given->set}),
       {"--skip-existing", "", "leave the topics, keys and routes that exist as they are", &given->skip_existing},
-      {"--without-groups", "", "leave out the positions of consumer groups", &given->without_groups},
+      {"--without-groups", "", "leave out the positions of consumer groups, and the queues", &given->without_groups},
       {"--dry-run", "", "check everything, and change nothing", &given->dry_run},
       output_flag(given->output)};
   verb.examples = {{"sluice restore /backup/monday", "all topics"},

@@ -54,16 +54,35 @@ Record record_of(const RecordView& view) {
   return record;
 }
 
+BatchPacker packer_for(const BackupPartition& partition, bool has_chunks, BatchPacker::Sink sink) {
+  return {partition.start, has_chunks ? Codec::none : Codec::lz4, has_chunks ? kSmallChunksBytes : kRestoredBatchBytes,
+          std::move(sink)};
+}
+
 }  // namespace
+
+std::uint64_t restored_bytes(const std::filesystem::path& directory, const BackupTopic& topic, bool has_chunks) {
+  ReadMemory memory;
+  std::uint64_t bytes = 0;
+  for (std::size_t index = 0; index < topic.partitions.size(); ++index) {
+    BatchPacker packer = packer_for(topic.partitions[index], has_chunks, [&](ByteSpan batch) {
+      bytes += batch.size();
+      return Outcome();
+    });
+    (void)read_partition(directory, topic.name, index, topic.partitions[index], memory,
+                         [&](const RecordView& record) { return !packer.add(record_of(record)); });
+    (void)packer.flush();
+  }
+  return bytes;
+}
 
 Outcome send_records_with_gaps(const RestoreContext& context, const BackupTopic& topic, const BucketContents* bucket) {
   ReadMemory memory;
   Outcome refused;
   for (std::size_t index = 0; index < topic.partitions.size() && !refused && !context.crew.stopped(); ++index) {
     const TopicPartition name{topic.name, static_cast<std::int32_t>(index)};
-    BatchPacker packer(topic.partitions[index].start, bucket ? Codec::none : Codec::lz4,
-                       bucket ? kSmallChunksBytes : kRestoredBatchBytes,
-                       [&](ByteSpan batch) { return send_at_its_offset(context, name, batch); });
+    BatchPacker packer = packer_for(topic.partitions[index], bucket != nullptr,
+                                    [&](ByteSpan batch) { return send_at_its_offset(context, name, batch); });
     const auto pack = [&](const RecordView& record) {
       if (bucket == nullptr || bucket->keeps(name.partition, record)) refused = packer.add(record_of(record));
       return !refused && !context.crew.stopped();

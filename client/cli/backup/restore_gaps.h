@@ -10,5 +10,7 @@ namespace sluice::cli {
 
 /// After a signal it returns no problem, although records are missing.
 Outcome send_records_with_gaps(const RestoreContext& context, const BackupTopic& topic, const BucketContents* bucket);
+/// Returns the size of a topic's restored batches. It packs them all, because the backup's files have another compression.
+std::uint64_t restored_bytes(const std::filesystem::path& directory, const BackupTopic& topic, bool has_chunks);
 
 }  // namespace sluice::cli

@@ -8,6 +8,7 @@
 
 #include "broker/core/access/issuer_rows.h"
 #include "broker/core/access/rows.h"
+#include "client/cli/backup/backup_defaults.h"
 #include "client/cli/backup/backup_json.h"
 #include "client/cli/backup/backup_platform.h"
 #include "client/cli/services/policy.h"
@@ -241,7 +242,7 @@ Outcome check_platform(const Session& session, const Admin& admin, bool skip_exi
     session.note(fmt::format(
         "warning: this broker admits clients that the backup's broker refused; `sluice auth require{}{}` ends that",
         lacks_login ? " login" : "", lacks_tls ? " tls" : ""));
-  return {};
+  return check_defaults(session, admin, platform.topic_defaults);
 }
 
 Outcome restore_platform(const Session& session, const Admin& admin, const BackupPlatform& platform) {

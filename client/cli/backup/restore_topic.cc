@@ -11,6 +11,7 @@
 
 #include "client/cli/backup/backup_partition.h"
 #include "client/cli/backup/restore_gaps.h"
+#include "client/cli/backup/restore_queues.h"
 
 namespace sluice::cli {
 namespace {
@@ -145,6 +146,7 @@ TopicSpec spec_of(const BackupTopic& topic, bool filling) {
   spec.name = topic.name;
   spec.partitions = static_cast<std::uint32_t>(topic.partitions.size());
   spec.settings = topic.settings;
+  spec.restores = true;
   if (topic.memory) return spec;
   for (const BackupPartition& partition : topic.partitions) spec.first_offsets.push_back(partition.start);
   if (!filling) return spec;
@@ -182,6 +184,7 @@ Outcome restore_topic(const RestoreContext& context, const BackupTopic& topic, R
             topic.has_gaps() || bucket ? send_records_with_gaps(context, topic, bucket) : send_records(context, topic))
       return problem;
   if (context.crew.stopped()) return {};
+  if (auto problem = restore_jobs_of(topic.name, admin, context.timeout, context.queues)) return problem;
   std::vector<SettingChange> changes;
   for (const auto& [name, value] : kHeld) {
     const Setting* const own = find(topic.settings, name);

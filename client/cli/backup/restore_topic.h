@@ -1,5 +1,5 @@
 // Creates one topic of a backup again: with its partitions at
-// their old offsets, then its records, and finally its settings.
+// their old offsets, then its records and their jobs, and finally its settings.
 //
 // Settings that would change, refuse or delete records are held back until all
 // records are there (kHeld). They also mark a topic whose restore did not complete.
@@ -29,6 +29,7 @@ struct RestoreContext {
   std::filesystem::path directory;
   std::chrono::milliseconds timeout;
   Crew& crew;
+  const std::vector<BackupQueue>& queues;
 };
 enum class RestoreState : std::uint8_t { not_begun, unfinished, restored };
 /// After a problem or a signal, `state` tells whether the topic exists. Only the data of a bucket has `bucket`.

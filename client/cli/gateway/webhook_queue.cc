@@ -69,7 +69,8 @@ bool is_webhook_queue(std::string_view queue) {
   return gateway::check_set_name(names.set) && queue.starts_with(names.queue_of(""));
 }
 
-void restore_webhook_queues(const Session& session, const Client& client, const std::vector<ConfigWrite>& keys) {
+void restore_webhook_queues(const Session& session, const Client& client, const std::vector<ConfigWrite>& keys,
+                            const std::set<std::string>& saved) {
   bool has_webhooks = false;
   for (const ConfigWrite& row : keys) {
     const GatewaySet set{session, client, {row.key.substr(0, row.key.find('/'))}};
@@ -78,15 +79,21 @@ void restore_webhook_queues(const Session& session, const Client& client, const 
     const std::string name = row.key.substr(set.names.webhook_keys().size());
     const auto webhook =
         gateway::check_item_name("webhook", name).and_then([&] { return gateway::decode_webhook(*row.value); });
+    if (const std::string queue = set.names.queue_of(name); webhook && saved.contains(queue))
+      if (const auto told = set.admin().describe_queue(queue, set.timeout).get();
+          told && told->queue.topics == std::vector{webhook->topic})
+        continue;
     const auto made = webhook ? begin_webhook_queue(set, name, webhook->topic)
                               : Error{ErrorCode::invalid_argument, webhook.error().message};
-    if (!made)
+    if (made)
+      session.note(fmt::format("the webhook '{}' posts only records that come from now on", visible(name)));
+    else
       session.note(fmt::format("warning: the webhook '{}' has no queue: {}. {} tries again", visible(name),
                                visible(made.error().message), set.command("webhook set", name)));
   }
   if (has_webhooks)
     session.note(
-        "the webhooks post only records that come from now on. A new installation gives them new secrets, which "
+        "a new installation gives the webhooks new secrets, which "
         "`sluice gateway webhook secret WEBHOOK` prints");
 }
 

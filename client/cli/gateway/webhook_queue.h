@@ -6,6 +6,8 @@
 
 #include <sluice/queues.h>
 
+#include <set>
+
 #include "client/cli/gateway/gateway_set.h"
 
 namespace sluice::cli {
@@ -25,6 +27,8 @@ Result<WebhookQueues> read_webhook_queues(const GatewaySet& set, const StoredWeb
 
 bool is_webhook_queue(std::string_view queue);
 /// Creates the queues for the webhooks among the keys that a restore is about to write. It notes failures.
-void restore_webhook_queues(const Session& session, const Client& client, const std::vector<ConfigWrite>& keys);
+/// A queue among the `saved` ones keeps its restored jobs.
+void restore_webhook_queues(const Session& session, const Client& client, const std::vector<ConfigWrite>& keys,
+                            const std::set<std::string>& saved);
 
 }  // namespace sluice::cli

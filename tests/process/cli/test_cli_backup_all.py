@@ -3,6 +3,7 @@ import contextlib
 
 from consul import ConfigTest
 from logins import SaslConnection
+from native_client import NativeClient
 from rights import CLUSTER, OwnerClient, allow, secret_of, user_rows, write_rows
 
 
@@ -62,6 +63,37 @@ class BackupOfAll(ConfigTest):
                 kafka.version = 1
                 kafka.log_in("SCRAM-SHA-512", "shop", secret)
         self.assertEqual(set(self.local(f"restore {self.directory} --skip-existing --output json").json()["platform"].values()), {0})
+
+    def test_defaults_registered_programs_and_the_texts_of_positions_come_back(self):
+        def instances():
+            with contextlib.closing(OwnerClient(self.node.data)) as owner:
+                found = [row.instance for row in owner.ask("READ_ROWS", table="_discovery", prefixes=["instance/"])[0].rows]
+            for one in found:
+                one.ClearField("state")
+                for check in one.checks:
+                    check.ClearField("status")
+            return found
+        self.local("cluster defaults --set max.message.bytes=5MiB --yes")
+        for name, flags in ("db", "--tag main --meta a=b --weight 3"), ("cache", "--check tcp --check-every 7"), ("web", "--check /health"):
+            self.local(f"service register {name} --address {self.node.address} {flags}")
+        with NativeClient(self.node.native_port) as client:
+            client.ask("GROUP_COMMIT", group="g", parts=[{"topic": "orders", "offset": 1, "metadata": b"a \xff text"}])
+        before = self.local("cluster defaults").out, instances()
+        self.ok("backup", self.directory, "--all")
+        self.node = self.broker(**self.BROKER)
+        self.ok("restore", self.directory)
+        with NativeClient(self.node.native_port) as client:
+            text = client.ask("DESCRIBE_GROUP", name="g")[0].partitions[0].metadata
+        self.assertEqual((self.local("cluster defaults").out, instances(), text), (*before, b"a \xff text"))
+
+    def test_no_restored_default_changes_a_topic_that_exists(self):
+        self.local("cluster defaults --set retention.ms=1h --yes")
+        self.ok("backup", self.directory, "--all")
+        self.node = self.broker(**self.BROKER)
+        self.topic("other")
+        before = self.local("cluster defaults").out
+        self.assertIn("`sluice cluster defaults --set retention.ms=3600000`", self.ok("restore", self.directory).err)
+        self.assertEqual(self.local("cluster defaults").out, before)
 
     def test_a_restore_replaces_nothing(self):
         self.ok("backup", str(self.directory), "--all", SLUICE_BROKER=self.line("anna", self.secret("add anna --admin")))

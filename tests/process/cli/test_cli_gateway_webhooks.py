@@ -108,14 +108,14 @@ class Webhooks(GatewayVerbs, GatewayTest):
             self.fails(f"webhook {words}", "does not know the field 'filter'")
         self.verb("webhook remove a --yes")
 
-    def test_a_restore_brings_routes_and_webhooks_with_new_queues(self):
+    def test_a_restore_brings_routes_and_webhooks_with_their_jobs(self):
         secret = self.verb(ADD).out
         self.verb("route add a /a --check --public")
         self.produce("old")
-        self.assertIn("jobs of webhooks", self.local(f"backup {self.scratch}/copy --all").err)
+        self.local(f"backup {self.scratch}/copy --all")
         self.node = self.broker(**self.BROKER)
         self.assertIn("new secrets", self.local(f"restore {self.scratch}/copy").err)
         self.produce("new")
         self.local(f"restore {self.scratch}/copy --skip-existing")
-        self.assertEqual((self.jobs(), self.told("route show a")["path"]), (["new"], "/a"))
+        self.assertEqual((self.jobs(), self.told("route show a")["path"]), (["old", "new"], "/a"))
         self.assertNotEqual(self.verb("webhook secret acme").out, secret)

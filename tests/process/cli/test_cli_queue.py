@@ -94,7 +94,7 @@ class Verbs(QueueTest):
             self.assertNotIn("idle", self.refused("topic", *words, says=["'mailer' has unfinished jobs in 'mail' (3 ready)", "--yes"]).err)
         self.assertIn("queue        mailer: 3 ready", self.ok("topic", "describe", "mail").lines())
         self.assertEqual(self.ok("topic", "describe", "mail", "--output", "json").json()["queues"], ["idle", "mailer"])
-        self.assertIn("'idle', 'mailer'. Their done jobs would run again", self.ok("backup", str(self.scratch / "all")).err)
+        self.assertEqual(self.ok("backup", str(self.scratch / "all"), "--output", "json").json()["queues"], ["idle", "mailer"])
         self.assertNotIn("mailer", self.ok("backup", str(self.scratch / "sms"), self.topic("sms")).err)
         self.assertEqual(wait_until(lambda: self.ok("__complete", "queue", "peek", "m").lines(), "a name"), ["mailer\tqueue"])
         self.assertEqual(self.ok("group", "list", "--output", "json").json(), [])

@@ -269,6 +269,16 @@ class Services(SpreadTest, ConsoleSetUp):
             return topic["records"], topic["missing_partitions"], "error" in topic, topic["complete"], hooks_listed.json()[0]["complete"]
         self.eventually(marked, (records, missing, True, False, False))
 
+    def check_backup_of_served_topics(self):
+        attempts = itertools.count()
+
+        def saved():
+            copy = self.scratch / f"served-{next(attempts)}"
+            made = self.run_cli("backup", copy, "single.*", "--timeout", "8")
+            self.assertEqual((made.status, "lacks the positions" in made.err), (1, True), made.err)
+            return [topic["name"] for topic in self.told("backup", str(copy), "--verify")["topics"]]
+        self.eventually(saved, self.served_singles)
+
     def partitions_of_posts(self):
         """A producer takes the next partition after 16 batches, so these posts make a whole round."""
         taken = set()
@@ -288,6 +298,8 @@ class Services(SpreadTest, ConsoleSetUp):
         self.ok("gateway", "webhook", "add", "hook", "--topic", "prices", "--url", "https://127.0.0.1/")
         groups = sorted(name for name in (self.group, "again") if not self.is_doomed("__consumer_offsets", coordinating_partition(name)))
         served = set(known("clicks", PARTITIONS)) - {None}
+        singles = [self.topic(f"single.{nth}", "--partitions", "1") for nth in PARTITIONS]
+        self.served_singles = [name for name in singles if not self.is_doomed(name, 0)]
         for victim in self.victims:
             victim.kill()
 
@@ -316,6 +328,7 @@ class Services(SpreadTest, ConsoleSetUp):
         for words in ("group", "list", "--output", "json"), ("kv", "list", "prices"), ("queue", "peek", "mailer", "--count", "500"):
             self.eventually(lambda words=words: bool(self.refused(*words, "--timeout", "1", says=["`sluice cluster status`"])), True)
         self.assertNotEqual(self.run_cli("backup", str(self.scratch / "partial"), "t", "--timeout", "1").status, 0)
+        self.check_backup_of_served_topics()
         self.eventually(self.partitions_of_posts, served)
 
         self.victims[0].start()

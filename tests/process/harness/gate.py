@@ -29,6 +29,12 @@ class Gate:
             self._end(one)
             one.close()
 
+    def move_to(self, kind):
+        """Lets the held frame pass, and holds those of another kind from now on."""
+        held, self.kind, self.open = self.open, KINDS[kind], threading.Event()
+        self.reached.clear()
+        held.set()
+
     def cut(self):
         """Ends all connections, and closes the gate for the connections that replace them."""
         self.open.clear()
@@ -62,8 +68,9 @@ class Gate:
                 if not held:
                     self.answered_bytes += size
                 if held and kind == self.kind:
+                    opened = self.open
                     self.reached.set()
-                    self.open.wait()
+                    opened.wait()
                     if self.becomes:
                         prefix = prefix[:8] + struct.pack("<H", self.becomes) + prefix[10:]
                 target.sendall(prefix + stream.read(size - 12))

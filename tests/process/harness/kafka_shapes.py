@@ -49,7 +49,7 @@ SHAPES = {
     "DeleteTopics": (20, 6, True, "[s u] i", "i topics:[name:s id:u error:h message:s]"),
     "DeleteRecords": (21, 0, False, "[s [i q]] i", "i " + _PARTS % "i q error:h"),
     "InitProducerId": (22, 0, False, "s i", "i error:h q h"),
-    "OffsetForLeaderEpoch": (23, 2, False, "[s [i i i]]", "i " + _PARTS % "error:h i i q"),
+    "OffsetForLeaderEpoch": (23, 2, False, "[s [i i i]]", "i " + _PARTS % "error:h i i end:q"),
     "AddPartitionsToTxn": (24, 2, False, "s q h [s I]", "i " + _PARTS % "i error:h"),
     "AddOffsetsToTxn": (25, 2, False, "s q h s", "i error:h"),
     "EndTxn": (26, 2, False, "s q h ?", "i error:h"),
