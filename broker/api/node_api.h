@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "broker/api/caller.h"
+#include "broker/core/archive/archive_status.h"
 #include "broker/core/balance/balance_report.h"
 #include "broker/core/cluster/log_level_row.h"
 #include "protocol/base/clock.h"
@@ -57,6 +58,8 @@ class NodeApi {
   virtual void describe_quorum(const CallerPtr& caller, UniqueFunction<void(Quorum)> done) = 0;
   /// Asks the controller for disks, loads and moves. It answers within a second. Errors: not_ready, timed_out.
   virtual void describe_balance(const CallerPtr& caller, UniqueFunction<void(ToldBalance)> done) = 0;
+  /// A caller without Describe on the cluster gets an empty status.
+  virtual void describe_archive(const CallerPtr& caller, UniqueFunction<void(ArchiveStatus)> done) = 0;
 };
 
 }  // namespace sluice::broker

@@ -5,10 +5,12 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "broker/api/caller.h"
+#include "broker/core/cluster/group_row.h"
 #include "broker/core/console/problem.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/histogram.h"
@@ -50,19 +52,48 @@ struct NodeStatus {
   std::uint64_t fetched_bytes = 0;
   Histogram write_ns = {};  ///< of the journals
   std::optional<Millis> certificate_left = {};
-  bool on_network = false;  ///< other machines can reach a port for clients
+  bool has_archive = false;
+  std::optional<std::int64_t> archive_age_ms = {};  ///< of the newest exact point
+  bool on_network = false;                          ///< other machines can reach a port for clients
+};
+
+/// As RecoverOptions and RestartedGroup in sluice/cluster.h.
+struct RecoverOrder {
+  std::set<NodeId> lost = {};
+  std::set<RaftGroupId> accepted = {}, shown = {};
+  bool dry_run = false;
+};
+struct PlannedRestart {
+  RaftGroupId group;
+  GroupRestart restart;
+  std::int64_t last_ms = 0;
 };
 
 struct ClusterChange {
-  enum class What : std::uint8_t { invite, join, drain, undrain, remove, finish_upgrade, pause, resume };
+  enum class What : std::uint8_t {
+    invite,
+    join,
+    drain,
+    undrain,
+    remove,
+    finish_upgrade,
+    pause,
+    resume,
+    archive_now,
+    archive_anew,
+    recover
+  };
   What what = What::invite;
   NodeId node = {};             ///< of `drain`, `undrain` and `remove`
   std::string invitation = {};  ///< of `join`
   CallerPtr caller = {};
+  RecoverOrder recovery = {};
 };
 struct ClusterChanged {
   std::string invitation = {};  ///< of `invite`
   NodeId node = {};             ///< of `join`: the new id
+  std::uint64_t round = 0;      ///< of `archive_now` and `archive_anew`: the least round that fulfils the wish
+  std::vector<PlannedRestart> restarts = {};  ///< of `recover`
 };
 /// The caller has checked the right. Calls `done` at most once, on the same thread.
 using ChangeCluster = UniqueFunction<void(ClusterChange, UniqueFunction<void(Result<ClusterChanged>)> done)>;

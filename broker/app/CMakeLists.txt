@@ -3,8 +3,9 @@ sluice_library(sluice_app PCH service EXCLUDE main.cc program.cc
   DEPENDS sluice_peer sluice_kafka_listener sluice_native_listener sluice_http_api sluice_console tomlplusplus::tomlplusplus
           sluice_curl sluice_process PkgConfig::PROMETHEUS
   FAST thread_turn.cc
-  PLAIN "settings directory")
-sluice_library(sluice_program LEVEL plain FILES program.cc DEPENDS sluice_app sluice_pages sluice_allocator PRIVATE CLI11::CLI11)
+  PLAIN "settings directory"
+  SMALL "archive recover")
+sluice_library(sluice_program LEVEL plain FILES program.cc DEPENDS sluice_app sluice_s3 sluice_pages sluice_allocator PRIVATE CLI11::CLI11)
 sluice_program(sluiced LEVEL small FILES main.cc DEPENDS sluice_program)
 # The line table of this unit would have the checksum of a generated file, which names the checkout. That changes the build id.
 target_compile_options(sluiced PRIVATE $<$<CONFIG:Release>:-g0>)

@@ -9,11 +9,13 @@
 #include <mutex>
 #include <thread>
 
+#include "broker/app/archive/archive_threads.h"
 #include "broker/app/directory/journal_directory.h"
 #include "broker/app/node_certificates.h"
 #include "broker/app/node_thread.h"
 #include "broker/app/settings/memory_plan.h"
 #include "broker/group/direct_writes.h"
+#include "broker/service/archive/archive_seams.h"
 #include "protocol/base/byte_sizes.h"
 #include "protocol/base/log.h"
 #include "protocol/transport/net/resolve.h"
@@ -78,7 +80,9 @@ bool Node::sleep_through(Millis time) {
   return false;
 }
 
-std::uint32_t Node::wanted_shards() const { return settings_.shards == 0 ? usable_cores() : settings_.shards; }
+std::uint32_t wanted_shards(const Settings& settings) {
+  return settings.shards == 0 ? usable_cores() : settings.shards;
+}
 
 Result<void> Node::prepare_directory() {
   auto lock = DirectoryLock::take(settings_.data_dir);
@@ -89,21 +93,32 @@ Result<void> Node::prepare_directory() {
     return finish_joining(*disk, settings_).and_then([&] { return read_identity(*disk, settings_.data_dir); });
   };
   auto found = read();
+  if (found && *found && (*found)->identity.has_need(kNeedsDrill)) {
+    log_info(
+        "this node is a drill: it expires nothing, runs no health checks or webhooks, and has no archive or cluster");
+    settings_.cluster_join.clear();
+    settings_.archive_url.clear();
+  }
+  if (!settings_.archive_url.empty())
+    if (auto opened = open_archive(settings_).and_then([this](ArchiveAccess access) {
+          archive_ = std::make_unique<ArchiveThreads>(std::move(access));
+          return archive_->start();
+        });
+        !opened)
+      return opened;
   if (found && !settings_.cluster_join.empty())
-    found = membership_.find_cluster(*disk, *found, wanted_shards()).and_then(read);
+    found = membership_.find_cluster(*disk, *found, wanted_shards(settings_)).and_then(read);
   if (!found) return fail(found.error());
   const bool finished = *found && (*found)->finished;
   new_ = !finished;
   if (*found) identity_ = (*found)->identity;
-  if (identity_.has_need(kNeedsRecovering))
-    return fail(Errc::config,
-                fmt::format("`sluiced recover` has not finished in {}; run it again", settings_.data_dir));
+  if (identity_.has_need(kNeedsRecovering)) return fail(unfinished_recovery(identity_, settings_.data_dir));
   if (auto known = check_level(identity_.level, settings_.level); !known) return known;
   if (auto taken = take_journals(*disk, finished); !taken)
     return finished ? fail(with_repair_advice(taken.error(), identity_)) : taken;
   if (!*found) {
     SeededRandom random(os_seed());
-    identity_ = new_identity(random, wanted_shards());
+    identity_ = new_identity(random, wanted_shards(settings_));
     if (membership_.founds()) identity_.add_need(kNeedsCluster);
     if (settings_.auth_new_directory == "guarded") guard(identity_);
     if (auto written = write_unfinished_identity(*disk, settings_.data_dir, identity_); !written) return written;
@@ -198,6 +213,9 @@ Result<void> Node::open_threads(bool new_directory) {
         UnitSeams{*thread.disk, thread.loop, thread.random, producers, [&loop = thread.loop] { loop.wake(); },
                   exit_at_once, give_back_memory, [&loop = thread.loop] { return loop.stats(); }, connections,
                   unspilled, certificates_, access_, membership_.chores_for(thread), written});
+    if (archive_)
+      thread.unit->connect_archive(
+          {archive_->workers_for(thread.loop), std::bind_front(read_keys, settings_.data_dir)});
     if (new_directory) return thread.unit->format();
     return {};
   });
@@ -344,6 +362,7 @@ void Node::end_threads() {
         [](NodeThread& thread, std::function<void()> done) { thread.unit->drain_storage(std::move(done)); });
     forget_runs();
   }
+  archive_.reset();
   membership_.review_admission();
   // Units send each other messages until all of them are idle. Then each unit is destroyed on its own thread.
   on_thread(*threads_.long_requests, [](NodeThread& thread) {

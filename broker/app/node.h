@@ -12,8 +12,12 @@
 
 namespace sluice::broker {
 
+class ArchiveThreads;
 class NodeAccess;
 class NodeCertificates;
+
+/// Of a new data directory.
+std::uint32_t wanted_shards(const Settings& settings);
 
 class Node {
  public:
@@ -55,8 +59,6 @@ class Node {
   /// Locks the journals' directory if it is a separate one, and checks that the journals belong to this data directory.
   Result<void> take_journals(storage::Disk& disk, bool finished);
   void fit_settings();
-  /// Of a new data directory.
-  std::uint32_t wanted_shards() const;
   Result<void> open_threads(bool new_directory);
   Result<void> open_access();
   /// Writes the policy of a new guarded directory, and the first administrator.
@@ -76,6 +78,7 @@ class Node {
   storage::MemoryWarmer warmer_;
   std::optional<storage::FileShrinker> shrinker_;
   NodeThreads threads_;
+  std::unique_ptr<ArchiveThreads> archive_;
   NodeListeners listeners_{settings_, pause_, threads_};
   Membership membership_;
   std::size_t http_descriptors_ = 0;

@@ -9,6 +9,7 @@
 #include <fstream>
 #include <optional>
 
+#include "broker/app/archive/restore_command.h"
 #include "broker/app/node.h"
 #include "broker/app/recover/recover_command.h"
 #include "broker/app/settings/manual_page.h"
@@ -21,6 +22,7 @@
 #include "protocol/transport/process/open_files.h"
 #include "protocol/transport/process/process_signals.h"
 #include "protocol/transport/process/service_manager.h"
+#include "storage/s3/s3_store.h"
 
 namespace {
 
@@ -60,9 +62,38 @@ int write_manual(const CLI::App& app, const char* path) {
   return file.flush() ? 0 : complain({Errc::io_error, fmt::format("cannot write {}", path)});
 }
 
+void add_archive_flags(CLI::App& recover, sluice::broker::RecoverFlags& flags) {
+  auto* const archive =
+      recover.add_flag("--archive", flags.archive, "restore a point of the archive into an empty data directory")
+          ->excludes("--from");
+  auto* const list = recover.add_flag("--list", flags.list, "only list the points")->needs(archive);
+  auto* const verify = recover.add_flag("--verify", flags.verify, "only read and check a whole point")
+                           ->needs(archive)
+                           ->excludes(list)
+                           ->excludes("--accept-lost");
+  recover.add_option("--at", flags.at, "this point, or the newest exact one of a series or up to a time, such as -1h")
+      ->type_name("POINT|SERIES|TIME")
+      ->needs(archive)
+      ->excludes(list);
+  auto* const drill = recover.add_flag("--drill", flags.drill, "make a node for reading beside the living cluster")
+                          ->needs(archive)
+                          ->excludes(list, verify);
+  recover.add_option("--topics", flags.topics, "the drill gets only the records of these topics")
+      ->type_name("TOPIC,...")
+      ->delimiter(',')
+      ->take_all()
+      ->needs(drill);
+  recover.add_option("--nodes", flags.nodes, "spread the data over this node and the next ones that join")
+      ->type_name("N")
+      ->check(CLI::Range(1, 64))
+      ->needs(archive)
+      ->excludes(list, verify, drill);
+}
+
 int run_recover(const Settings& settings, const sluice::broker::RecoverFlags& flags) {
   const auto recovered = sluice::broker::start_log(sluice::base::LogLevel::warn).and_then([&] {
-    return sluice::broker::recover_directory(settings, flags);
+    return flags.archive ? sluice::broker::recover_from_archive(settings, flags)
+                         : sluice::broker::recover_directory(settings, flags);
   });
   sluice::broker::finish_log();
   return recovered ? 0 : complain(recovered.error());
@@ -132,10 +163,12 @@ int sluice::broker::run_program(int argc, char** argv, std::uint32_t level) {
                   "the data of another stopped member, for the Raft groups that this one lacks; repeat it")
       ->type_name("DIR[,JOURNAL_DIR]")
       ->take_all();
-  recover.add_option("--accept-lost", recovery.lost, "these Raft groups begin empty if no directory has them")
+  recover
+      .add_option("--accept-lost", recovery.lost, "give up the records of these Raft groups that have no sound copy")
       ->type_name("GROUP,...")
       ->delimiter(',')
       ->take_all();
+  add_archive_flags(recover, recovery);
   recover.footer("Give it the --config or the flags of the broker, and run it as the broker's user.");
   app.set_version_flag("--version", fmt::format("sluiced {}", sluice::kVersion));
   app.footer(settings_help());
@@ -150,6 +183,10 @@ int sluice::broker::run_program(int argc, char** argv, std::uint32_t level) {
   Settings settings;
   settings.pages = sluice::broker::page_files();
   settings.level = level;
+  settings.open_bucket = [](const Settings& of) {
+    return sluice::storage::open_s3_store(
+        {of.archive_url, of.archive_endpoint, of.archive_region, of.archive_ca_file, of.archive_credentials});
+  };
   sluice::broker::SettingPlaces places;
   std::vector<SettingProblem> problems;
   if (!config.empty()) problems = sluice::broker::read_whole_settings_file(settings, config, places);

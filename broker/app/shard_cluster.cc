@@ -4,8 +4,10 @@
 #include <utility>
 
 #include "broker/app/shard_unit.h"
+#include "broker/service/archive/archive_service.h"
 #include "broker/service/balance/balancer.h"
 #include "broker/service/cluster/on_shard.h"
+#include "broker/service/recovery/inquiry.h"
 #include "broker/service/tables/row_checks.h"
 #include "protocol/base/log.h"
 
@@ -69,6 +71,9 @@ void ShardUnit::change_cluster(ClusterChange change, UniqueFunction<void(Result<
   constexpr std::size_t kMostChanges = 16;
   const bool of_process = change.what == invite || change.what == join;
   if (of_process && !change_process_) return done(fail(Errc::unsupported, "this node can't be part of a cluster"));
+  if (of_process && identity_.has_need(kNeedsDrill))
+    return done(
+        fail(Errc::invalid_argument, "this node is a drill, which stays alone; restore the point without --drill"));
   if (changes_.size() >= kMostChanges)
     return done(fail(Errc::busy, "many changes of the cluster are under way; retry"));
   changes_.emplace(++last_change_, std::move(done));
@@ -78,9 +83,18 @@ void ShardUnit::change_cluster(ClusterChange change, UniqueFunction<void(Result<
   RowAttributes author = attributes_of(*std::exchange(change.caller, nullptr));
   if (of_process) return change_process_(std::move(change), answer);
   services_.post(ShardId(0), [change, answer, author = std::move(author), origin = shard_.id()](ServiceContext& there) {
-    const auto changed = [&there, answer, origin](const Result<void>& outcome) {
-      there.post(origin, [answer, outcome](ServiceContext&) { answer(outcome.map([] { return ClusterChanged(); })); });
+    const auto reply = [&there, answer, origin](const Result<ClusterChanged>& outcome) {
+      there.post(origin, [answer, outcome](ServiceContext&) { answer(outcome); });
     };
+    const auto changed = [reply](const Result<void>& outcome) { reply(outcome.map([] { return ClusterChanged(); })); };
+    if (change.what == archive_now || change.what == archive_anew)
+      return wish_for_point(there, change.what == archive_anew, [reply](const Result<std::uint64_t>& round) {
+        reply(round.map([](std::uint64_t least) { return ClusterChanged{.round = least}; }));
+      });
+    if (change.what == ClusterChange::What::recover)
+      return recover_groups(there, change.recovery, author, [reply](const Result<std::vector<PlannedRestart>>& plan) {
+        reply(plan.map([](const auto& restarts) { return ClusterChanged{.restarts = restarts}; }));
+      });
     Members& members = there.service<Members>();
     if (change.what == finish_upgrade) return members.finish_upgrade(changed);
     if (change.what == remove) return remove_member(there, change.node, author, changed);

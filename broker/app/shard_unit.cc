@@ -5,10 +5,12 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "broker/app/archive/archive_access.h"
 #include "broker/app/directory/journal_directory.h"
 #include "broker/app/node_certificates.h"
 #include "broker/app/settings/memory_plan.h"
 #include "broker/app/settings/node_settings.h"
+#include "broker/service/archive/archive_service.h"
 #include "protocol/base/log.h"
 #include "protocol/base/version.h"
 
@@ -35,6 +37,7 @@ ShardOptions shard_options(const Settings& settings, const NodeIdentity& identit
   options.data_directory = settings.data_dir;
   options.groups = replicas_of(id, identity);
   options.finds_groups = identity.in_cluster();
+  options.is_drill = identity.has_need(kNeedsDrill);
   options.invited = identity.node != NodeId(1) && identity.in_cluster();
   options.journal.directory = journal_directory(settings, id);
   options.journal.file_bytes = settings.journal_file_bytes;
@@ -102,6 +105,9 @@ ServiceOptions service_options(const Settings& settings, const NodeIdentity& ide
   options.balance.replace_after = Millis(settings.cluster_replace_after_ms);
   options.balance.calm = Millis(settings.cluster_calm_ms);
   options.level = settings.level;
+  options.archive = {settings.archive_url, Millis(settings.archive_every_ms), settings.archive_keep_days,
+                     Millis(settings.archive_hour_ms)};
+  options.is_drill = identity.has_need(kNeedsDrill);
   options.downgrade_within = Millis(settings.cluster_downgrade_ms);
   options.data_directory = settings.data_dir;
   std::error_code none;
@@ -250,6 +256,16 @@ void ShardUnit::connect(const std::vector<ShardUnit*>& all, std::vector<Mailbox*
   if (platform != nullptr) peers.push_back(&platform->services());
   told_ = static_cast<std::uint32_t>(peers.size());
   services_.connect(&shard_, peers, std::move(mailboxes), platform != nullptr ? platform->id() : ShardId(0));
+}
+
+void ShardUnit::connect_archive(ArchiveSeams seams) {
+  seams.workers->run(
+      archive::Workers::Lane::control,
+      [settings = settings_](archive::Site&) { return is_archive_beside_data(settings); },
+      [this, alive = std::weak_ptr(alive_)](bool is_beside) {
+        if (!alive.expired()) archive_is_beside_data_ = is_beside;
+      });
+  services_.context().service<ArchiveService>().connect(std::move(seams));
 }
 
 Result<void> ShardUnit::recover() {

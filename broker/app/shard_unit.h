@@ -26,6 +26,7 @@
 namespace sluice::broker {
 
 class NodeCertificates;
+struct ArchiveSeams;
 struct NodeFacts;
 
 /// What the shards of a member need to reach other nodes.
@@ -74,6 +75,8 @@ class ShardUnit final : public MetricsSource {
   /// second, shard 0 has the views of the platform's tables. Called before recover().
   void connect(const std::vector<ShardUnit*>& all, std::vector<Mailbox*> mailboxes,
                LongRequestUnit* long_requests = nullptr, PlatformUnit* platform = nullptr);
+  /// For a node with an archive. Called before recover().
+  void connect_archive(ArchiveSeams seams);
   /// Sets the addresses that status() reports.
   void set_platform_addresses(std::string http, std::string dns) {
     http_address_ = std::move(http);
@@ -167,6 +170,7 @@ class ShardUnit final : public MetricsSource {
   decltype(UnitSeams::change_process) change_process_;
   std::map<std::uint64_t, UniqueFunction<void(Result<ClusterChanged>)>> changes_;  ///< that the process is making
   std::uint64_t last_change_ = 0;
+  bool archive_is_beside_data_ = false;
   ShardServices services_;
   Shard shard_;
   std::unique_ptr<Links> links_;  ///< with a cluster

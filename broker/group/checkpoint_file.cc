@@ -454,4 +454,23 @@ Result<Checkpoint> read_checkpoint(storage::Disk& disk, const std::string& path)
   return read_checkpoint(source);
 }
 
+Result<CheckpointHeader> visit_checkpoint(storage::Disk& disk, const std::string& path, const PartitionVisitor& visit) {
+  const auto file = disk.open(path, {});
+  if (!file) return fail(file.error());
+  FileSource source(disk, **file);
+  if (const auto magic = source.next(kMagic.size()); !magic) return fail(magic.error());
+  SectionReader sections(source);
+  Checkpoint out;
+  for (std::string body;; out.partitions.clear()) {
+    const auto kind = sections.next(body);
+    if (!kind) return fail(kind.error());
+    if (*kind == Section::end) return static_cast<const CheckpointHeader&>(out);
+    Result<void> read;
+    if (*kind == Section::header) read = read_header(body, out);
+    if (*kind == Section::partition)
+      read = read_partition(body, out).and_then([&] { return visit(out.partitions[0]); });
+    if (!read) return fail(read.error());
+  }
+}
+
 }  // namespace sluice::broker

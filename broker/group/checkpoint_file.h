@@ -17,6 +17,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -132,5 +133,8 @@ std::vector<std::byte> encode_checkpoint(const Checkpoint& checkpoint);
 Result<Checkpoint> decode_checkpoint(ByteSpan file);
 /// The same of a file, which is read a piece at a time. Blocking. Errors: also those of the disk.
 Result<Checkpoint> read_checkpoint(storage::Disk& disk, const std::string& path);
+/// The same, but it holds one section at a time, and passes only the partitions on.
+using PartitionVisitor = std::function<Result<void>(const CheckpointedPartition&)>;
+Result<CheckpointHeader> visit_checkpoint(storage::Disk& disk, const std::string& path, const PartitionVisitor& visit);
 
 }  // namespace sluice::broker

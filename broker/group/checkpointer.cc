@@ -209,14 +209,8 @@ void Checkpointer::finish(Result<void> result) {
   file_.reset();
   synced_.clear();  // before the capture
   if (!result && result.error().code == Errc::no_space) return give_up(std::move(result.error()));
-  const LogIndex index = capture_.header().snapshot.last_index;
   replica_.end_capture(result ? std::optional(written_) : std::nullopt);
-  if (result && replaced_ && *replaced_ != index) {
-    const std::string old = replica_.directory() + "/" + checkpoint_file_name(*replaced_);
-    context_.disk.remove(old, [old](const Result<void>& removed) {
-      if (!removed) log_warn("the replaced checkpoint {} stays: {}", old, removed.error().message);
-    });
-  }
+  if (result && replaced_) replica_.remove_replaced_checkpoint(*replaced_);
   done_(std::move(result));  // may destroy this
 }
 

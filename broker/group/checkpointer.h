@@ -1,4 +1,4 @@
-// Takes one checkpoint of a Replica: at most one at a time a shard. The order is what makes it safe:
+// Takes one checkpoint of a Replica. The order is what makes it safe:
 //   everything as of one index, and a mark at each log's end there -> spill and sync every log up to its mark -> write
 //   and sync the temporary file -> rename -> sync the group's directory -> only then tell raft and the journal, and
 //   unlink what became garbage.

@@ -99,6 +99,7 @@ Result<void> GroupLog::start() {
   lost_.regain({entries_.empty() ? applied_term_ : entries_.back().term, recovered_to_});
   auto started = raft_.start(recovery_, now());
   recovery_ = {};
+  if (started && leads()) unopposed_term_ = term();
   return started;
 }
 

@@ -307,7 +307,8 @@ class GroupLog final : private RaftOutput {
     bool has_records = false;
   };
   std::optional<Declined> declined_;
-  bool led_ = false;  ///< at the last change of role
+  Term unopposed_term_;  ///< in which it has started as the only voter
+  bool led_ = false;     ///< at the last change of role
   bool starved_ = false;
   bool stopped_ = false;
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);  ///< callbacks hold it weakly

@@ -170,7 +170,8 @@ std::optional<Millis> GroupLog::silence_of(NodeId follower) const {
 
 bool GroupLog::is_new_leader() const {
   constexpr Millis kNewFor = std::chrono::minutes(1);
-  return now() - led_since_ < kNewFor && std::ranges::count(members(), ServerRole::voter, &RaftServer::role) > 1;
+  return term() != unopposed_term_ && now() - led_since_ < kNewFor &&
+         std::ranges::count(members(), ServerRole::voter, &RaftServer::role) > 1;
 }
 
 std::optional<RaftMessage> GroupLog::beat_for(NodeId node) {

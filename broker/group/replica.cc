@@ -81,10 +81,10 @@ Result<void> Replica::start() {
 
 // ---- Look-ups ----
 
-bool Replica::ready() const { return !group_.stopped && log_.ready(); }
+bool Replica::ready() const { return group_.ready(); }
 
 GroupLeadership Replica::leadership() const {
-  return {group_.stopped ? NodeId{} : log_.leader(), log_.term(), ready()};
+  return {group_.stopped || group_.closed ? NodeId{} : log_.leader(), log_.term(), ready()};
 }
 
 std::uint64_t Replica::size_bytes(const Partition& partition) const {
@@ -176,6 +176,7 @@ void Replica::drop_records(Partition& partition, Offset start) {
 }
 
 void Replica::remove_deleted_now() {
+  release_marked_files();
   deleted_logs_.remove(deleting());
   if (group_.held || capture_) return;
   for (const auto& [id, partition] : group_.partitions) {
@@ -213,12 +214,21 @@ void Replica::announce() {
   for (const auto& [id, partition] : group_.partitions) context_.observer.partition_changed(id, false);
 }
 
+void Replica::set_closed(bool closed) {
+  if (std::exchange(group_.closed, closed) == closed) return;
+  if (closed) not_leading();
+  announce();
+  context_.wake();
+}
+
 void Replica::not_leading() {
   leadership_lost({Errc::leadership_lost, "the leader changed before the record was known to be kept; retry"});
 }
 
 void Replica::leadership_lost(const Error& why) {
   const Error elsewhere{why.code == Errc::leadership_lost ? Errc::not_leader : why.code, why.message};
+  if (group_.stopped || is_marking_before(RoundMark::Stage::applied))
+    lose_mark(group_.stopped ? "its replica has closed" : "its leader has changed");
   state_.follow(elsewhere);
   appends_.lose(why, elsewhere);
   shares_->follow(elsewhere);

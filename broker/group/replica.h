@@ -27,6 +27,7 @@
 #include "broker/group/memory_appends.h"
 #include "broker/group/partition_machine.h"
 #include "broker/group/replica_context.h"
+#include "broker/group/round_mark.h"
 #include "broker/group/spill.h"
 #include "broker/group/table_machine.h"
 #include "protocol/base/clock.h"
@@ -34,6 +35,9 @@
 #include "storage/log/partition_log.h"
 
 namespace sluice::broker {
+
+/// An empty file in the directory of a replica that has begun again. A start must not trust its old rows to close it.
+inline constexpr std::string_view kClosedFile = "closed";
 
 struct ReadResult {
   Offset high_watermark, log_start_offset;
@@ -65,7 +69,10 @@ class Replica final : private GroupLog::Events {
   /// Takes the entries behind the checkpoint from a closed replica, in place of those of the journal.
   void succeed(const Legacy& legacy);
   void recovered_vote(const storage::JournalVote& vote) { log_.recovered_vote(vote); }
-  void recovered_files(std::span<const storage::DirEntry> files) { log_.recovered_files(files); }
+  void recovered_files(std::span<const storage::DirEntry> files) {
+    log_.recovered_files(files);
+    group_.closed = std::ranges::count(files, kClosedFile, &storage::DirEntry::name) > 0;
+  }
   void recovered_commit(TermAndIndex entry) { log_.recovered_commit(entry); }
   /// That was all. Errors: corrupt (entries are missing behind the checkpoint).
   Result<void> recovered() const { return log_.recovered(); }
@@ -86,9 +93,7 @@ class Replica final : private GroupLog::Events {
   /// Answers with an error that passes, and sees to it that no later batch of the producer takes this one's place.
   void refuse(AppendRequest request, const Error& why) { appends_.refuse(std::move(request), why); }
   /// A command of its own entry. The result is the revision for a table write, the term for a delete, else 0.
-  void submit(Command command, UniqueFunction<void(Result<std::uint64_t>)> done) {
-    appends_.submit(std::move(command), std::move(done));
-  }
+  void submit(Command command, UniqueFunction<void(Result<std::uint64_t>)> done);
   /// Moves a partition's start to `before`, which is not beyond its end; the result is where it then is.
   void delete_records(const PartitionId& partition, Offset before, UniqueFunction<void(Result<Offset>)> done);
   /// A committed read ends at the last stable offset.
@@ -147,6 +152,10 @@ class Replica final : private GroupLog::Events {
   void set_voters_room(VotersRoom room) { log_.set_voters_room(room); }
   void set_delays_deletion(bool delays) { log_.set_delays_deletion(delays); }
   bool stopped() const { return group_.stopped; }
+  /// The replica of a closed group (group_row.h) hears no other node, and is never ready. So it runs no retention,
+  /// compaction, jobs or coordinator. As an only voter it still takes commands and the broker's own batches.
+  void set_closed(bool closed);
+  bool is_closed() const { return group_.closed; }
 
   // ---- Damage; see GroupShared ----
   bool damaged() const { return !group_.damaged_partitions.empty(); }
@@ -162,7 +171,9 @@ class Replica final : private GroupLog::Events {
 
   // ---- Called by the shard ----
   /// A message of a peer.
-  void receive(RaftMessage message) { log_.receive(std::move(message)); }
+  void receive(RaftMessage message) {
+    if (!group_.closed) log_.receive(std::move(message));
+  }
   std::optional<RaftMessage> beat_for(NodeId node) { return log_.beat_for(node); }
   void attach(RaftMessage append, std::size_t max_bytes, GroupLog::Attached done) {
     log_.attach(std::move(append), max_bytes, std::move(done));
@@ -242,9 +253,22 @@ class Replica final : private GroupLog::Events {
   /// what became garbage.
   /// `file_bytes`: of the checkpoint, if it became durable; else nothing.
   void end_capture(std::optional<std::uint64_t> file_bytes);
+  void remove_replaced_checkpoint(LogIndex index);
   const std::string& directory() const { return group_.directory; }
   /// Takes note of what the partition's log holds in memory, and of the files that it does not need any more.
   void count_log(Partition& partition) { spill_.count(partition); }
+
+  // ---- For the archive; see round_mark.h ----
+  /// Only on a leader. An earlier mark is lost.
+  std::shared_ptr<RoundMark> announce_mark();
+  void release_mark();
+  /// Call this unless the mark is lost.
+  void end_mark();
+  /// Lets checkpoints unlink the files of the mark's checkpoint again.
+  void release_marked_files();
+  bool is_marking_before(RoundMark::Stage stage) const { return mark_ && mark_->stage < stage; }
+  bool is_mark_at(RoundMark::Stage stage) const { return mark_ && mark_->stage == stage; }
+  bool captures() const { return capture_ != nullptr; }
 
   // ---- For the Reclaimer ----
   /// Some replica has dropped the records below `start`. The leader trims them, unless that is done or under way.
@@ -278,6 +302,11 @@ class Replica final : private GroupLog::Events {
 
   Result<void> apply_entry(LogIndex index, const SharedBytes& payload);
   void announce();
+  /// Submits a released mark. Returns whether other entries may follow.
+  bool passes_mark();
+  void capture_mark();
+  void lose_mark(std::string why);
+  bool keeps_marked_files() const { return is_mark_at(RoundMark::Stage::taken) && mark_->keeps_files; }
   void stop(const Error& why, bool fatal);
 
   ReplicaContext& context_;
@@ -298,6 +327,7 @@ class Replica final : private GroupLog::Events {
   LogIndex checkpoint_index_;
   std::uint64_t checkpoint_bytes_ = 0;
   std::unique_ptr<Capture> capture_;  ///< while a checkpoint is taken
+  std::shared_ptr<RoundMark> mark_;
   std::uint64_t captures_ = 0, durable_capture_ = 0;
   std::uint64_t load_bytes_ = 0;
   storage::JournalMark entries_from_;

@@ -32,6 +32,10 @@ bool Replica::apply_committed() {
     if (auto applied = apply_entry(applied_index(), entry.payload); !applied)
       stop({applied.error().code, fmt::format("entry {}: {}", applied_index().value, applied.error().message)},
            !log_.replicated());
+    if (is_mark_at(RoundMark::Stage::submitted) && applied_index() == mark_->index) {
+      mark_->stage = RoundMark::Stage::applied;
+      break;  // this turn begins its checkpoint
+    }
   }
   if (applied_index() == before) return false;
   if (!log_.has_committed()) shares_->caught_up();
@@ -83,6 +87,7 @@ Capture& Replica::begin_capture() {
   state_.capture(*capture_);
   group_.capture = capture_.get();
   spill_.checkpoint_begins();
+  if (is_mark_at(RoundMark::Stage::applied)) capture_mark();
   return *capture_;
 }
 
@@ -91,6 +96,7 @@ void Replica::end_capture(std::optional<std::uint64_t> file_bytes) {
   group_.capture = nullptr;
   if (!file_bytes) {
     spill_.checkpoint_failed();
+    if (is_mark_at(RoundMark::Stage::capturing)) lose_mark("its disk has no room for a checkpoint");
     return;
   }
   durable_capture_ = capture->number();
@@ -100,12 +106,24 @@ void Replica::end_capture(std::optional<std::uint64_t> file_bytes) {
   for (const PartitionId& id : capture->with_garbage()) {
     Partition* const partition = find(id);
     if (partition == nullptr) continue;
+    // The archive has no telemetry, whose producers wait for the room.
+    if (keeps_marked_files() && !partition->state.settings().has_share()) {
+      mark_->has_put_off = true;
+      continue;
+    }
     partition->log->remove_garbage([](const Result<void>& removed) {
       if (!removed) log_warn("a segment below its log's start was not removed: {}", removed.error().message);
     });
     partition->garbage_seen = partition->log->garbage_bytes();
   }
-  deleted_logs_.remove(capture->deleting());
+  if (keeps_marked_files())
+    mark_->has_put_off |= !capture->deleting().empty();
+  else
+    deleted_logs_.remove(capture->deleting());
+  if (!is_mark_at(RoundMark::Stage::capturing)) return;
+  mark_->stage = RoundMark::Stage::taken;
+  mark_->is_whole = capture->deleting().size() == mark_->deleting;
+  if (mark_->settled) mark_->settled();
 }
 
 }  // namespace sluice::broker

@@ -14,7 +14,7 @@ bool ReplicaContext::journal_is_shared() const {
   return journal_shared > SteadyTime(0) && clock.steady() < journal_shared + kSharedFor;
 }
 
-bool GroupShared::ready() const { return !stopped && log.ready(); }
+bool GroupShared::ready() const { return !stopped && !closed && log.ready(); }
 
 bool GroupShared::is_newest_leader() const {
   // A leader that hands over takes no entries, and its successor may have acknowledged some already.

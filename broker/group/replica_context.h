@@ -117,6 +117,7 @@ struct GroupShared {
   const QueueMachine* queues = nullptr;
   ShareKeeper* shares = nullptr;
   bool stopped = false;
+  bool closed = false;                            ///< see Replica::set_closed()
   bool held = false;                              ///< see Replica::hold()
   std::set<PartitionId> damaged_partitions = {};  ///< with the suspected ones. Only a failed read stops one
   SteadyTime damaged_at{0};                       ///< when the last of them has stopped

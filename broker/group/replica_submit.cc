@@ -11,6 +11,8 @@
 namespace sluice::broker {
 
 void Replica::produce(AppendRequest request) {
+  if (group_.closed)
+    return request.done(fail(Errc::not_leader, fmt::format("group {} is being recovered", group_.id.value)));
   if (lacks_room() && log_.leads()) {
     const Partition* const partition = find(request.partition);
     const Error of_others{Errc::no_space, "the disks of other replicas are full; producing goes on once there is room"};
@@ -47,11 +49,20 @@ void Replica::append_marker(const PartitionId& id, const Marker& marker, UniqueF
           }});
 }
 
+void Replica::submit(Command command, UniqueFunction<void(Result<std::uint64_t>)> done) {
+  // A checkpoint may leave out a partition that is deleted behind its index. The controller repeats these commands.
+  if (is_marking_before(RoundMark::Stage::taken) && mark_->delays_deletions &&
+      (std::holds_alternative<DeletePartitionCommand>(command) || std::holds_alternative<DetachQueueCommand>(command)))
+    return done(fail(Errc::busy, fmt::format("group {} takes a checkpoint for the archive", group_.id.value)));
+  appends_.submit(std::move(command), std::move(done));
+}
+
 bool Replica::wants_to_append() const { return group_.queued_bytes > 0 || queues_->wants_to_submit(); }
 
 bool Replica::submit_pending(std::size_t append_entries) {
   bool worked = log_.write_waiting();
   if (group_.stopped || !log_.ready() || log_.waits_for_journal()) return worked;
+  if (mark_ && (!passes_mark() || log_.waits_for_journal())) return worked;
   // The changes of queues are paced like appends, because other commands need the journal's reserve.
   if (append_entries > 0 && queues_->wants_to_submit()) queues_->submit();
   worked |= appends_.submit_commands();

@@ -10,6 +10,7 @@
 #include "broker/api/access_api.h"
 #include "broker/api/group_lags.h"
 #include "broker/api/registry_stats.h"
+#include "broker/core/archive/archive_status.h"
 #include "broker/core/balance/balance_report.h"
 #include "broker/core/cluster/cluster_health.h"
 #include "broker/core/console/bucket_figures.h"
@@ -79,7 +80,8 @@ struct NodeSnapshot {
   UnauthenticatedStats unauthenticated = {};
   std::optional<storage::DiskSpace> disk;          ///< of the data directory; nullopt: the system does not tell
   std::optional<storage::DiskSpace> journal_disk;  ///< of the journals; the same disk, unless they have their own
-  std::uint64_t telemetry_budget_bytes = 0;        ///< 0: no topic has a share
+  ArchiveStatus archive = {};
+  std::uint64_t telemetry_budget_bytes = 0;  ///< 0: no topic has a share
 };
 
 /// The figures of a partition. They are read only when a client asks for them.

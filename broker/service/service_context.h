@@ -17,6 +17,7 @@
 #include "broker/api/broker_api.h"
 #include "broker/api/certificate_source.h"
 #include "broker/core/access/auth_view.h"
+#include "broker/core/archive/archive_options.h"
 #include "broker/core/balance/balance_options.h"
 #include "broker/core/cluster/cluster_view.h"
 #include "broker/core/queues/queue_options.h"
@@ -33,6 +34,7 @@ namespace sluice::broker {
 /// The services that messages can be addressed to. Each service has its name as `kName`.
 enum class ServiceName : std::uint8_t {
   access,
+  archive,
   balancer,
   cluster,
   console_answers,
@@ -54,6 +56,7 @@ enum class ServiceName : std::uint8_t {
   queue_leaders,
   queue_notes,
   queues,
+  recovery,
   registrars,
   registry,
   reports,
@@ -88,6 +91,7 @@ enum class StoredKind : std::uint8_t {
   issuers,
   spools,
   wide_issuers,
+  archive,
   runs
 };
 
@@ -132,6 +136,8 @@ struct ServiceOptions {
   BalanceOptions balance = {};
   Millis election_timeout{300};
   Millis mesh_certificate_lifetime = std::chrono::hours(24);
+  ArchiveOptions archive = {};
+  bool is_drill = false;  ///< the node is a restore beside the living cluster, and must not act on the world
 };
 
 /// The place of a partition.

@@ -5,12 +5,14 @@
 #include "broker/core/queues/spool_id.h"
 #include "broker/core/topics/coordinator_topics.h"
 #include "broker/group/queue_machine.h"
+#include "broker/service/archive/archive_service.h"
 #include "broker/service/balance/balance_service.h"
 #include "broker/service/cluster/on_shard.h"
 #include "broker/service/cluster/stored_formats.h"
 #include "broker/service/jobs/job_operations.h"
 #include "broker/service/queues/queue_service.h"
 #include "broker/service/records/tombstone_checks.h"
+#include "broker/service/recovery/recovery_service.h"
 #include "broker/service/topics/telemetry_shares.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/log.h"
@@ -51,7 +53,9 @@ ShardServices::ShardServices(ServiceOptions options, ShardId id, unsigned shard_
       queues_(std::make_unique<QueueService>(context_, topic_jobs_)),
       telemetry_(std::make_unique<TelemetryShares>(context_, tables_, topic_jobs_)),
       tombstones_(std::make_unique<TombstoneChecks>(context_)),
-      balance_(std::make_unique<BalanceService>(context_, tables_)) {
+      balance_(std::make_unique<BalanceService>(context_, tables_)),
+      archive_(std::make_unique<ArchiveService>(context_)),
+      recovery_(std::make_unique<RecoveryService>(context_)) {
   context_.offer(*this);
   add_jobs_handler(context_);
   add_part_handler(context_, trim_partitions);
@@ -91,6 +95,8 @@ void ShardServices::arm_sweep() {
     defaults_.spread();
     telemetry_->divide();
     balance_->wake();
+    archive_->look();
+    recovery_->look();
     node_admin_.apply_log_level();
     if (context_.view.find(kGroupsTopic) != nullptr) look_for_stored_groups();  // a copy of a group may bring them
     arm_sweep();
@@ -185,6 +191,8 @@ void ShardServices::leadership_changed(RaftGroupId group, const GroupLeadership&
   groups_.leadership_changed(group, leadership.ready);
   transactions_.leadership_changed(group, leadership.ready);
   leaders_.changed(group, leadership);
+  if (group == kControllerGroup && !leadership.ready && archive_->workers() != nullptr)
+    context_.defer([this] { archive_->look(); });
   if (group == kControllerGroup && leadership.ready)
     context_.defer([this] {
       topic_jobs_.resume();
@@ -241,6 +249,8 @@ void ShardServices::take_row(const std::string& key, const std::optional<std::st
   const QueueId queue = queues_->queue_in_row(key);
   auto taken = context_.view.apply_row(key, value ? std::optional<std::string_view>(*value) : std::nullopt, revision);
   if (!taken) log_error("row '{}' of {} can't be read and is ignored: {}", key, kClusterTable, taken.error().message);
+  if (key == kRecoveryKey) return context_.defer([this] { recovery_->look(); });
+  if (key == kArchiveKey) return context_.defer([this] { archive_->look(); });
   layout_moved();
   defaults_.row_changed(key);
   telemetry_->row_changed(key);

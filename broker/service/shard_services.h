@@ -47,8 +47,10 @@
 
 namespace sluice::broker {
 
+class ArchiveService;
 class BalanceService;
 class QueueService;
+class RecoveryService;
 class TelemetryShares;
 class TombstoneChecks;
 
@@ -203,6 +205,8 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   const std::unique_ptr<TelemetryShares> telemetry_;
   const std::unique_ptr<TombstoneChecks> tombstones_;
   const std::unique_ptr<BalanceService> balance_;
+  const std::unique_ptr<ArchiveService> archive_;
+  const std::unique_ptr<RecoveryService> recovery_;
   Gate gate_{context_, *this};
   AccessApi::Watch rules_watch_;
   std::uint64_t layout_revision_ = 1;

@@ -40,23 +40,32 @@ bool owes_checkpoint_to_standby(const Replica& replica) {
 
 bool CheckpointSchedule::begin(RaftGroupId group) {
   Replica* const replica = site_.replica(group);
-  if (checkpointer_ || site_.dead || replica == nullptr || replica->stopped() || !replica->wants_checkpoint())
+  if (under_way() || site_.dead || replica == nullptr || replica->stopped() || !replica->wants_checkpoint())
     return false;
   if (site_.context.clock.steady() < not_before_) return false;
-  checkpointer_ = std::make_unique<Checkpointer>(*replica, site_.context, site_.options.checkpoint_logs_at_once,
-                                                 [this](Result<void> result) { end(std::move(result)); });
-  site_.context.wake();
+  if (replica->is_marking_before(RoundMark::Stage::applied) && !site_.draining) {
+    const auto usage = site_.context.journal.usage();
+    if (usage.used_bytes * 8 < usage.capacity_bytes * 5) return false;
+  }
+  start(*replica);
   return true;
 }
 
-void CheckpointSchedule::end(Result<void> result) {
-  finished_ = std::move(checkpointer_);
+void CheckpointSchedule::start(Replica& replica) {
+  running_[replica.group()] = std::make_unique<Checkpointer>(
+      replica, site_.context, site_.options.checkpoint_logs_at_once,
+      [this, group = replica.group()](Result<void> result) { end(group, std::move(result)); });
+  site_.context.wake();
+}
+
+void CheckpointSchedule::end(RaftGroupId group, Result<void> result) {
+  finished_.push_back(std::move(running_.extract(group).mapped()));
   refused_.reset();
   if (result) ++site_.context.counters.checkpoints;
   if (!result && result.error().code == Errc::no_space) {
     ++site_.context.counters.checkpoints_without_space;
     site_.space.write_refused(result.error().message);
-    refused_ = finished_->group();
+    refused_ = group;
     not_before_ = next_try_;
   } else if (!result) {
     fatal_(result.error());
@@ -67,8 +76,10 @@ void CheckpointSchedule::end(Result<void> result) {
 bool CheckpointSchedule::step() {
   bool worked = carries_ && !site_.dead && continue_carry();
   if (const Replica* const urgent = most_urgent(site_.replicas)) begin(urgent->group());
-  if (!site_.dead && checkpointer_) worked |= checkpointer_->step();
-  if (!site_.dead && !checkpointer_ && quiet_due_) worked |= quiet_due_ = begin_quiet();
+  for (const auto& replica : site_.replicas)
+    if (replica->is_mark_at(RoundMark::Stage::applied) && !site_.dead && !under_way(replica->group())) start(*replica);
+  for (auto next = running_.begin(); next != running_.end() && !site_.dead;) worked |= next++->second->step();
+  if (!site_.dead && !under_way() && quiet_due_) worked |= quiet_due_ = begin_quiet();
   return worked;
 }
 
@@ -128,6 +139,7 @@ bool CheckpointSchedule::wants_room_back(const Garbage& garbage) const {
 bool CheckpointSchedule::look(SteadyTime now) {
   bool all_quiet = true;
   for (const auto& replica : site_.replicas) {
+    if (site_.space.scarce()) replica->release_marked_files();
     Quiet& quiet = quiet_[replica->group()];
     if (quiet.applied != replica->applied_index()) quiet = {replica->applied_index(), now};
     all_quiet &= now - quiet.since >= site_.options.idle_checkpoint && !replica->wants_checkpoint();
@@ -148,7 +160,7 @@ bool CheckpointSchedule::begin_quiet() {
 
 void CheckpointSchedule::try_again(SteadyTime next_try) {
   next_try_ = next_try;
-  if (refused_ && !checkpointer_) repeat_refused();
+  if (refused_ && !under_way()) repeat_refused();
 }
 
 /// The group that frees most space goes first. A checkpoint gets some of the reserve if it frees more than it takes, or

@@ -2,6 +2,7 @@
 // files can go after it, and when a group has fallen quiet. A group that can't commit has its entries carried instead.
 //
 // Invariants: one checkpoint is under way at most. After one has lacked space, none begins before the next try_again().
+// Those at the marks of the archive are exempt from both, because a group would have to stop applying while it waits.
 // Owner: Shard, whose turn calls step(). Thread safety: the shard's thread.
 #pragma once
 
@@ -33,12 +34,10 @@ class CheckpointSchedule {
   bool look(SteadyTime now);
   /// Repeats a checkpoint that had no space. `next_try` is the time of the next call.
   void try_again(SteadyTime next_try);
-  std::optional<RaftGroupId> under_way() const {
-    return checkpointer_ ? std::optional(checkpointer_->group()) : std::nullopt;
-  }
-
+  bool under_way() const { return !running_.empty(); }
+  bool under_way(RaftGroupId group) const { return running_.contains(group); }
   /// A checkpointer can't be destroyed inside its own callback. Call this in each turn, and before a replica is destroyed.
-  void drop_finished() { finished_.reset(); }
+  void drop_finished() { finished_.clear(); }
   /// The group has left this node.
   void forget(RaftGroupId group) { quiet_.erase(group); }
 
@@ -52,13 +51,15 @@ class CheckpointSchedule {
   bool continue_carry();
   void repeat_refused();
   bool wants_room_back(const Garbage& garbage) const;
-  void end(Result<void> result);
+  void start(Replica& replica);
+  void end(RaftGroupId group, Result<void> result);
 
   const ShardSite site_;
   Compactor& compactor_;
   SpillPace& spill_pace_;
   UniqueFunction<void(const Error&)> fatal_;
-  std::unique_ptr<Checkpointer> checkpointer_, finished_;
+  std::map<RaftGroupId, std::unique_ptr<Checkpointer>> running_;
+  std::vector<std::unique_ptr<Checkpointer>> finished_;
   std::optional<RaftGroupId> refused_;  ///< its checkpoint had no space
   SteadyTime next_try_{0};
   SteadyTime not_before_{0};

@@ -25,7 +25,7 @@ constexpr Nanos kPurgePatience = std::chrono::minutes(1);
 
 bool Compactor::Target::may_be_compacted() const {
   return partition != nullptr && partition->state.settings().compacts() && !partition->failed &&
-         !partition->repairing && !replica->stopped() && !replica->held();
+         !partition->repairing && !replica->stopped() && !replica->held() && !replica->is_closed();
 }
 
 Offset Compactor::Target::free_below() const {

@@ -43,7 +43,7 @@ Result<std::vector<RaftGroupId>> GroupDirectories::find() const {
 }
 
 Result<void> GroupDirectories::make(RaftGroupId group, std::string_view file, ByteSpan content) {
-  const std::string directory = path_of(group), unfinished = directory + std::string(kUnfinishedSuffix);
+  const std::string directory = path_of(group), unfinished = unfinished_path_of(group);
   const auto there = disk_.exists(directory);
   if (!there) return fail(there.error());
   if (*there) return fail(Errc::conflict, fmt::format("{} exists: this node has a replica of the group", directory));
@@ -64,6 +64,18 @@ Result<void> GroupDirectories::discard(const std::string& path, RaftGroupId grou
   doomed_.push_back({std::move(removed), true});
   delete_next();
   return {};
+}
+
+std::string GroupDirectories::unfinished_path_of(RaftGroupId group) const {
+  return path_of(group).append(kUnfinishedSuffix);
+}
+
+Result<void> GroupDirectories::set_aside(RaftGroupId group) {
+  std::string aside = path_of(group) + ".replaced";
+  while (disk_.exists(aside).value_or(false)) aside += '+';
+  return disk_.rename(path_of(group), aside).and_then([this] {
+    return storage::sync_dir_blocking(disk_, data_directory_);
+  });
 }
 
 Result<void> GroupDirectories::discard_leftovers() {

@@ -19,6 +19,7 @@ class GroupDirectories {
       : disk_(disk), data_directory_(std::move(data_directory)), shard_(shard), shards_(shards) {}
 
   std::string path_of(RaftGroupId group) const;
+  std::string unfinished_path_of(RaftGroupId group) const;
   /// The groups of this shard that have a directory. Their names are durable afterwards. Blocking.
   Result<std::vector<RaftGroupId>> find() const;
   /// Makes the directory with its first file. The caller makes its name durable. Blocking. Errors: conflict (it exists),
@@ -30,6 +31,8 @@ class GroupDirectories {
   Result<void> discard(RaftGroupId group, const PartitionId& partition) {
     return discard(path_of(group) + "/" + partition.text(), group, LogIndex());
   }
+  /// Renames the directory durably to `group-G.replaced`, which only an operator deletes. Blocking.
+  Result<void> set_aside(RaftGroupId group);
   /// Begins to delete the directories that an earlier process has left behind. Blocking.
   Result<void> discard_leftovers();
 

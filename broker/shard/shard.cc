@@ -14,6 +14,7 @@
 #include "broker/shard/group_directories.h"
 #include "broker/shard/journal_size.h"
 #include "broker/shard/reclaimer.h"
+#include "broker/shard/restarts.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
@@ -90,7 +91,9 @@ Shard::Shard(ShardOptions options, ShardSeams seams)
           std::make_unique<CheckpointSchedule>(site(), *compactor_, spill_pace_, std::bind_front(&Shard::fatal, this))),
       copies_(std::make_unique<Copies>(site(), seams_.ask, *checkpoints_, *compactor_, *healer_,
                                        std::bind_front(&Shard::open_after_copy, this))),
-      reclaimer_(std::make_unique<Reclaimer>(replicas_, copies_->copiers(), context_, seams_.ask, *directories_)) {
+      reclaimer_(std::make_unique<Reclaimer>(replicas_, copies_->copiers(), context_, seams_.ask, *directories_)),
+      restarts_(std::make_unique<Restarts>(site(), *directories_, *copies_, *checkpoints_,
+                                           std::bind_front(&Shard::open_alone, this))) {
   if (!journal_is_beside_data(options_))
     journal_disk_.emplace(seams_.disk, seams_.clock, options_.journal.directory,
                           SpaceLimits{.journal_bytes = options_.journal.capacity_bytes * options_.shards}, nullptr);
@@ -178,11 +181,13 @@ bool Shard::turn() {
   if (durable_ && !dead_) {
     const std::uint64_t sequence = *std::exchange(durable_, std::nullopt);
     for (auto& replica : replicas_) replica->journal_durable(sequence);
+    restarts_->journal_durable(sequence);
     worked = true;
   }
   // Applying comes first, because the next command of the queues waits for it.
   worked |= apply_committed();
   worked |= submit_pending();
+  if (!dead_ && restarts_->has_work()) worked |= restarts_->step();
   if (!dead_) journal_->flush();
   // The disk takes the journal's write while the next runs are copied together.
   if (!dead_ && context_.direct_bytes > 0) worked |= seams_.disk.poll() > 0;
@@ -382,7 +387,7 @@ bool Shard::trusts_clock() {
              std::chrono::duration_cast<std::chrono::seconds>(*step).count(),
              std::chrono::duration_cast<std::chrono::seconds>(options_.clocks_agree_for).count());
   if (!trusted && clocks_.trusted()) retention_due_ = SteadyTime(0);
-  return clocks_.trusted() && !context_.time.is_disputed();
+  return clocks_.trusted() && !context_.time.is_disputed() && !options_.is_drill;
 }
 
 // ---- Other nodes ----
@@ -434,6 +439,15 @@ void Shard::attach(RaftGroupId group, RaftMessage append, std::size_t max_bytes,
 }
 
 void Shard::answer(const CopyQuestion& question, CopyAnswered done) { copies_->answer(question, std::move(done)); }
+
+Nanos Shard::pause_after_upload(std::size_t bytes) {
+  const SteadyTime now = seams_.clock.steady();
+  const CopyStep step = upload_pace_.next(bytes, context_.journal_is_shared(), journal_->stats().bytes);
+  uploads_from_ = std::max(uploads_from_, now) + step.pause_after(bytes);  // all groups share the rate
+  return uploads_from_ - now;
+}
+
+void Shard::delay_purges(RaftGroupId group) { compactor_->serves_copy(group); }
 
 // ---- Drain ----
 

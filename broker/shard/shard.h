@@ -25,6 +25,7 @@
 #include "broker/shard/append_pace.h"
 #include "broker/shard/compaction_pace.h"
 #include "broker/shard/copier.h"
+#include "broker/shard/copy_pace.h"
 #include "broker/shard/disk_probe.h"
 #include "broker/shard/peer_host.h"
 #include "broker/shard/shard_report.h"
@@ -44,6 +45,7 @@ class Copies;
 class Healer;
 class GroupDirectories;
 class Reclaimer;
+class Restarts;
 
 /// What a shard needs of the world.
 struct ShardSeams {
@@ -108,7 +110,10 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   std::optional<CopyProgress> copy_progress(RaftGroupId group) const;
   /// Closes a replica that the configuration at `left_at` has left out, and deletes its directory in the background.
   /// Its term and vote stay. A turn calls `done`. Errors: not_found, busy (it is leaving).
-  Result<void> remove(RaftGroupId group, LogIndex left_at, UniqueFunction<void()> done);
+  /// Without `left_at`, a restart of the group has replaced the replica, and its directory stays as `group-G.replaced`.
+  Result<void> remove(RaftGroupId group, std::optional<LogIndex> left_at, UniqueFunction<void()> done);
+  /// For groups that begin again on this node.
+  Restarts& restarts() { return *restarts_; }
 
   /// One turn; returns whether it did something, so that another may be due at once.
   bool turn();
@@ -149,6 +154,9 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   /// Starts a checkpoint of `group` now (tests, and the admin side later). False: one is under way, or nothing is new.
   bool checkpoint(RaftGroupId group);
 
+  /// For uploads to the archive, which are paced like copies, and may need the group's tombstones as these do.
+  Nanos pause_after_upload(std::size_t bytes);
+  void delay_purges(RaftGroupId group);
   const storage::Lockstep& lockstep() const { return journal_->lockstep(); }
   /// Whether a start would find the entries of direct writes in the journal.
   bool replays_runs() const { return std::ranges::any_of(replicas_, &Replica::replays_runs); }
@@ -161,7 +169,8 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   ShardSite site() { return {options_, replicas_, context_, space_, draining_, dead_}; }
   std::string group_directory(RaftGroupId group) const;
   Result<void> start_groups();
-  Result<void> open(RaftGroupId group, const Replica::Legacy* legacy);
+  Result<void> open(RaftGroupId group, const Replica::Legacy* legacy, bool has_claimed_term = false);
+  void open_alone(RaftGroupId group, const Replica::Legacy* legacy);
   void open_after_copy(RaftGroupId group, Copier::Outcome outcome);
   Result<void> make_replica(RaftGroupId group, std::string_view file, ByteSpan content);
   Result<void> add_found_groups();
@@ -205,8 +214,9 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   std::unique_ptr<CheckpointSchedule> checkpoints_;
   std::unique_ptr<Copies> copies_;
   std::unique_ptr<Reclaimer> reclaimer_;
+  std::unique_ptr<Restarts> restarts_;
   struct Leaving {
-    LogIndex left_at;
+    std::optional<LogIndex> left_at;
     UniqueFunction<void()> done;
   };
   std::map<RaftGroupId, Leaving> leaving_;
@@ -222,6 +232,8 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   SteadyTime tick_at_{0};
   Millis followers_tick_from_{0};  ///< after a pause
   AppendPace pace_;
+  CopyPace upload_pace_{options_.copy_bytes_per_s};
+  SteadyTime uploads_from_{0};
   Deadline next_append_{seams_.clock, [this] { seams_.wake(); }};
   std::uint64_t slow_write_ = 0;  ///< the journal's oldest write when it was looked at last; 0: none
   Nanos slow_write_for_{0};       ///< for how long it has been seen

@@ -10,6 +10,7 @@
 #include "broker/shard/damage/healer.h"
 #include "broker/shard/group_directories.h"
 #include "broker/shard/replica_files.h"
+#include "broker/shard/restarts.h"
 #include "broker/shard/shard.h"
 #include "broker/shard/shard_recovery.h"
 #include "protocol/base/log.h"
@@ -31,7 +32,10 @@ Result<WallTime> Shard::replay(bool of_any_cluster, storage::JournalVisitor* rea
 }
 
 Result<void> Shard::start_alone(const MoreTerms& more_terms) {
-  return ShardRecovery(site()).start_alone(more_terms).and_then([this] { return start_groups(); });
+  return ShardRecovery(site()).start_alone(more_terms).and_then([this] { return start_groups(); }).map([this] {
+    for (const auto& one : replicas_)
+      if (one->is_closed()) restarts_->open_for_clients(*one);
+  });
 }
 
 /// A process may have ended before it listed a new replica, or before it renamed one that had left the list.
@@ -60,7 +64,7 @@ Result<void> Shard::start_groups() {
 
 /// Starts a replica from its directory, in place of a closed one if there is one. With its `legacy`, the group's entries
 /// in the journal still count. Blocking.
-Result<void> Shard::open(RaftGroupId group, const Replica::Legacy* legacy) {
+Result<void> Shard::open(RaftGroupId group, const Replica::Legacy* legacy, bool has_claimed_term) {
   auto place = std::ranges::find(replicas_, group, &Replica::group);
   if (place == replicas_.end()) place = replicas_.emplace(place);
   TableMachine::Revisions told = *place ? (*place)->tables().revisions() : TableMachine::Revisions();
@@ -74,7 +78,8 @@ Result<void> Shard::open(RaftGroupId group, const Replica::Legacy* legacy) {
   if (loaded->invited_at) copies_->note_invitation(group, *loaded->invited_at);
   legacy != nullptr ? replica.succeed(*legacy) : journal_->restart(group, replica.applied_index());
   const storage::JournalVote vote = journal_->vote_of(group);
-  replica.recovered_vote(vote);
+  // An only voter starts in the term behind its stored one.
+  replica.recovered_vote(has_claimed_term ? storage::JournalVote{group, Term(vote.term.value - 1), vote.vote} : vote);
   if (auto whole = replica.recovered(); !whole) return whole;
   if (const HardState state = replica.start_state(); state.vote == options_.node && state.term != vote.term)
     return fail(Errc::unsupported, "the only voter of a group has to claim a term at a start; start the node again");
@@ -83,6 +88,12 @@ Result<void> Shard::open(RaftGroupId group, const Replica::Legacy* legacy) {
   seams_.observer.applied_more(group);
   seams_.wake();
   return {};
+}
+
+void Shard::open_alone(RaftGroupId group, const Replica::Legacy* legacy) {
+  checkpoints_->drop_finished();
+  if (auto opened = open(group, legacy, true); !opened)
+    fatal({opened.error().code, fmt::format("restarting group {}: {}", group.value, opened.error().message)});
 }
 
 void Shard::open_after_copy(RaftGroupId group, Copier::Outcome outcome) {
@@ -125,7 +136,7 @@ Result<void> Shard::make_replica(RaftGroupId group, std::string_view file, ByteS
   return opened;
 }
 
-Result<void> Shard::remove(RaftGroupId group, LogIndex left_at, UniqueFunction<void()> done) {
+Result<void> Shard::remove(RaftGroupId group, std::optional<LogIndex> left_at, UniqueFunction<void()> done) {
   Replica* const replica = this->replica(group);
   if (replica == nullptr)
     return fail(Errc::not_found, fmt::format("this node has no replica of group {}", group.value));
@@ -139,8 +150,7 @@ Result<void> Shard::remove(RaftGroupId group, LogIndex left_at, UniqueFunction<v
 bool Shard::remove_closed() {
   const auto closed = std::ranges::find_if(replicas_, [this](const auto& replica) {
     const RaftGroupId group = replica->group();
-    return leaving_.contains(group) && replica->at_rest() && !copy_progress(group) &&
-           checkpoints_->under_way() != group;
+    return leaving_.contains(group) && replica->at_rest() && !copy_progress(group) && !checkpoints_->under_way(group);
   });
   if (closed == replicas_.end()) return false;
   const RaftGroupId group = (*closed)->group();
@@ -151,7 +161,9 @@ bool Shard::remove_closed() {
   healer_->forget(group);
   replicas_.erase(closed);
   copies_->forget(group);
-  if (const auto removed = directories_->discard(group, leaving.left_at); !removed) {
+  if (const auto removed =
+          leaving.left_at ? directories_->discard(group, *leaving.left_at) : directories_->set_aside(group);
+      !removed) {
     fatal(removed.error());
     return true;
   }

@@ -22,6 +22,7 @@ struct ShardOptions {
   RaftConfiguration members;        ///< of groups that format() makes; empty: this node alone
   bool invited = false;             ///< format() makes empty replicas, which copy their groups from other nodes
   bool finds_groups = false;        ///< a start also opens the replicas that `groups` lacks
+  bool is_drill = false;            ///< nothing expires by time
   bool copies_older_checkpoints =
       false;  ///< than invite() allows. Unsafe; a test sets it to show that its checks can fail
   storage::JournalOptions journal;

@@ -9,6 +9,7 @@
 #include "broker/shard/copies.h"
 #include "broker/shard/replica_files.h"
 #include "protocol/base/log.h"
+#include "storage/io/file_trees.h"
 #include "storage/journal/journal_format.h"
 
 namespace sluice::broker {
@@ -39,26 +40,6 @@ class ReplayInto final : public storage::JournalVisitor {
   const ShardSite& shard_;
   storage::JournalVisitor* const reader_;
 };
-
-/// Makes a directory with its parents, durably: a name lives in its parent, so every parent of one that was missing is
-/// synced. The nearest parent is synced in any case: an earlier attempt may have ended before it came to that.
-Result<void> make_dirs_durable(storage::Disk& disk, const std::string& path) {
-  const auto parent_of = [](const std::string& of) -> std::string {
-    const std::size_t slash = of.find_last_of('/');
-    return slash == std::string::npos ? "." : slash == 0 ? "/" : of.substr(0, slash);
-  };
-  std::vector<std::string> parents{parent_of(path)};
-  for (;;) {
-    auto there = disk.exists(parents.back());
-    if (!there) return fail(there.error());
-    if (*there) break;
-    parents.push_back(parent_of(parents.back()));
-  }
-  if (auto made = disk.make_dirs(path); !made) return made;
-  for (const std::string& parent : parents)
-    if (auto synced = storage::sync_dir_blocking(disk, parent); !synced) return synced;
-  return {};
-}
 
 std::string journal_id_text(std::uint64_t id) { return fmt::format("{:016x}\n", id); }
 

@@ -48,8 +48,9 @@ Command whole_table(Session& session) {
                          request_verb, reply_verb, transaction_verbs, key_value_verbs, bucket_verbs, object_verbs});
   add_area("Platform", {service_verbs, config_verbs, logs_verb, trace_verb, gateway_verbs, mesh_verbs, rollout_verb,
                         image_verbs, lock_verb, session_verbs, diff_verb, apply_verb, export_verb, sandbox_verb});
-  add_area("Cluster", {status_verb, console_verb, changes_verb, auth_verbs, login_verb, context_verbs, cluster_verbs,
-                       node_verbs, client_verbs, backup_verb, restore_verb, bench_verbs, completion_verb});
+  add_area("Cluster",
+           {status_verb, console_verb, changes_verb, auth_verbs, login_verb, context_verbs, cluster_verbs, node_verbs,
+            client_verbs, archive_verbs, backup_verb, restore_verb, bench_verbs, completion_verb});
   add_conventions(root, options);
   root.aliases = {{"-C", "consume"},          {"-P", "produce"},        {"-L", "topic list"},
                   {"--list", "topic list"},   {"list", "topic list"},   {"ls", "topic list"},

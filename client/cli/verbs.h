@@ -57,6 +57,8 @@ Command node_log_level_verb(Session& session);
 Command diff_verb(Session& session);
 Command apply_verb(Session& session);
 Command export_verb(Session& session);
+Command cluster_recover_verb(Session& session);
+Command archive_verbs(Session& session);
 Command backup_verb(Session& session);
 Command restore_verb(Session& session);
 Command context_verbs(Session& session);

@@ -40,6 +40,7 @@ inline constexpr std::uint64_t kFeatureMesh = 4194304;            ///< the node 
 inline constexpr std::uint64_t kFeaturePolicies = 8388608;        ///< `_discovery` takes rows `policy/SERVICE`
 inline constexpr std::uint64_t kFeatureRetries = 16777216;        ///< REDRIVE_JOBS takes `retries`
 inline constexpr std::uint64_t kFeatureSavedJobs = 33554432;      ///< EDIT_QUEUE takes `restore`
+inline constexpr std::uint64_t kFeatureArchive = 67108864;        ///< the archive, and the recovery of lost groups
 
 enum class FrameKind : std::uint16_t {
   hello = 1,

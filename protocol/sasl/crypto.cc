@@ -34,15 +34,15 @@ const EVP_MD* method_of(Hash hash) { return hash == Hash::sha256 ? EVP_sha256() 
 
 /// Runs AES-256-GCM over `associated` and `input`. The caller finishes the cipher.
 Cipher run_cipher(bool encrypt, std::string_view key, std::string_view nonce, std::string_view associated,
-                  std::string_view input, std::string& output) {
+                  std::string_view input, std::byte* output) {
   Cipher cipher(EVP_CIPHER_CTX_new(), EVP_CIPHER_CTX_free);
-  output.resize(input.size());
   int written = 0;
   const bool done =
       cipher &&
       EVP_CipherInit_ex(cipher.get(), EVP_aes_256_gcm(), nullptr, readable(key), readable(nonce), encrypt) == 1 &&
       EVP_CipherUpdate(cipher.get(), nullptr, &written, readable(associated), length_of(associated)) == 1 &&
-      EVP_CipherUpdate(cipher.get(), writable(output), &written, readable(input), length_of(input)) == 1;
+      EVP_CipherUpdate(cipher.get(), reinterpret_cast<unsigned char*>(output), &written, readable(input),
+                       length_of(input)) == 1;
   CHECK(done, "OpenSSL has AES-256-GCM");
   return cipher;
 }
@@ -96,27 +96,39 @@ std::string random_bytes(Random& random, std::size_t count) {
   return bytes;
 }
 
-std::string seal(std::string_view key, std::string_view plain, std::string_view associated, Random& random) {
+void seal_into(std::string_view key, ByteSpan plain, std::string_view associated, Random& random, std::byte* sealed) {
+  static_assert(kSealExtraBytes == kSealNonceBytes + kSealTagBytes);
   CHECK(key.size() == kSealKeyBytes);
   const std::string nonce = random_bytes(random, kSealNonceBytes);
-  std::string encrypted;
-  std::string tag(kSealTagBytes, '\0');
-  const Cipher cipher = run_cipher(true, key, nonce, associated, plain, encrypted);
+  std::byte* const encrypted = std::ranges::copy(as_bytes(nonce), sealed).out;
+  const Cipher cipher = run_cipher(true, key, nonce, associated, as_text(plain), encrypted);
   CHECK(finish_cipher(cipher));
-  CHECK(EVP_CIPHER_CTX_ctrl(cipher.get(), EVP_CTRL_GCM_GET_TAG, length_of(tag), tag.data()) == 1);
-  return nonce + encrypted + tag;
+  CHECK(EVP_CIPHER_CTX_ctrl(cipher.get(), EVP_CTRL_GCM_GET_TAG, kSealTagBytes, encrypted + plain.size()) == 1);
+}
+
+bool unseal_into(std::string_view key, ByteSpan sealed, std::string_view associated, std::byte* plain) {
+  CHECK(key.size() == kSealKeyBytes && sealed.size() >= kSealExtraBytes);
+  std::string tag(as_text(sealed.last(kSealTagBytes)));
+  const ByteSpan encrypted = sealed.subspan(kSealNonceBytes, sealed.size() - kSealExtraBytes);
+  const Cipher cipher =
+      run_cipher(false, key, as_text(sealed.first(kSealNonceBytes)), associated, as_text(encrypted), plain);
+  CHECK(EVP_CIPHER_CTX_ctrl(cipher.get(), EVP_CTRL_GCM_SET_TAG, length_of(tag), tag.data()) == 1);
+  if (finish_cipher(cipher)) return true;
+  ERR_clear_error();  // TLS on this thread would take the error for its own
+  return false;
+}
+
+std::string seal(std::string_view key, std::string_view plain, std::string_view associated, Random& random) {
+  std::string sealed(plain.size() + kSealExtraBytes, '\0');
+  seal_into(key, as_bytes(plain), associated, random, reinterpret_cast<std::byte*>(sealed.data()));
+  return sealed;
 }
 
 Result<std::string> unseal(std::string_view key, std::string_view sealed, std::string_view associated) {
   if (key.size() != kSealKeyBytes) return fail(Errc::corrupt, "the key for decrypting does not have 32 bytes");
-  if (sealed.size() < kSealNonceBytes + kSealTagBytes) return fail(Errc::corrupt, "the encrypted value is too short");
-  std::string tag(sealed.substr(sealed.size() - kSealTagBytes));
-  const std::string_view encrypted = sealed.substr(kSealNonceBytes, sealed.size() - kSealNonceBytes - kSealTagBytes);
-  std::string plain;
-  const Cipher cipher = run_cipher(false, key, sealed.substr(0, kSealNonceBytes), associated, encrypted, plain);
-  CHECK(EVP_CIPHER_CTX_ctrl(cipher.get(), EVP_CTRL_GCM_SET_TAG, length_of(tag), tag.data()) == 1);
-  if (finish_cipher(cipher)) return plain;
-  ERR_clear_error();  // TLS on this thread would take the error for its own
+  if (sealed.size() < kSealExtraBytes) return fail(Errc::corrupt, "the encrypted value is too short");
+  std::string plain(sealed.size() - kSealExtraBytes, '\0');
+  if (unseal_into(key, as_bytes(sealed), associated, reinterpret_cast<std::byte*>(plain.data()))) return plain;
   return fail(Errc::corrupt, "the encrypted value is damaged, or was encrypted with another key");
 }
 

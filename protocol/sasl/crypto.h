@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 
+#include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
 #include "protocol/base/random.h"
 
@@ -36,7 +37,7 @@ class SecureRandom final : public Random {
 
 std::string random_bytes(Random& random, std::size_t count);
 
-inline constexpr std::size_t kSealKeyBytes = 32;
+inline constexpr std::size_t kSealKeyBytes = 32, kSealExtraBytes = 28;
 
 /// Encrypts with AES-256-GCM. `key` has kSealKeyBytes. `associated` is authenticated, but is not part of the result:
 ///
@@ -44,5 +45,8 @@ inline constexpr std::size_t kSealKeyBytes = 32;
 std::string seal(std::string_view key, std::string_view plain, std::string_view associated, Random& random);
 /// Reverses seal(). Fails with `corrupt` if the key, the associated data or any byte is different.
 Result<std::string> unseal(std::string_view key, std::string_view sealed, std::string_view associated);
+/// The same two for the caller's memory. The sealed form is kSealExtraBytes longer.
+void seal_into(std::string_view key, ByteSpan plain, std::string_view associated, Random& random, std::byte* sealed);
+bool unseal_into(std::string_view key, ByteSpan sealed, std::string_view associated, std::byte* plain);
 
 }  // namespace sluice::sasl

@@ -30,7 +30,7 @@ ORDER = [
     ["broker/core"],
     ["broker/raft"],
     ["broker/group"],
-    ["broker/shard"],
+    ["broker/archive", "broker/shard"],
     ["broker/api"],
     ["broker/service"],
     ["broker/connection"],
@@ -47,8 +47,8 @@ LEVEL = {folder: level for level, folders in enumerate(ORDER) for folder in fold
 # The parts of these folders have an order of their own. Files that it does not name lie below all parts.
 PARTS = {
     "client/agent": [["process"], ["capture", "xds"], ["mesh"], ["supervisor"]],
-    "broker/service": [["cluster", "requests"], ["balance", "records", "tables"], ["access", "locks", "nodes", "registry", "topics"],
-                       ["groups", "subscriptions"], ["spool", "transactions"], ["work"], ["jobs"], ["queues"], ["shard_services"], ["shard_services_paths"], ["search"], ["console"]],
+    "broker/service": [["cluster", "requests"], ["archive", "balance", "records", "tables"], ["access", "locks", "nodes", "registry", "topics"],
+                       ["groups", "subscriptions"], ["spool", "transactions"], ["recovery", "work"], ["jobs"], ["queues"], ["shard_services"], ["shard_services_paths"], ["search"], ["console"]],
     "client/cli": [["base"], ["verbs"], ["bench", "config", "groups", "key_value", "locks", "owners", "records", "telemetry"],
                    ["objects", "queues", "services", "traces"], ["auth", "images", "logs", "mesh", "rollout", "run", "topics"],
                    ["gateway"], ["backup", "cluster"], ["apply"], ["sandbox"], ["completion"], ["table", "main"]],
@@ -64,7 +64,7 @@ ALONE = {"raft.h": "broker/raft", "asio.hpp": "protocol/transport/net", "asio/":
          "prometheus/": ("broker/http", "client/gateway"), "re2/": ("broker/core", "broker/service", "broker/http"),
          "simdjson.h": ("broker/core", "client/agent", "client/cli"), "llhttp.h": "protocol/transport/web", "uriparser/": "protocol/transport/web", "nghttp2/": ("protocol/transport/web", "broker/http"),
          "ldns/": "broker/dns", "yaml.h": "client/cli", "protozero/": ("client/telemetry", "client/gateway", "client/agent"), "google/protobuf/": "client/gateway"}
-BEHIND_THE_API = ("broker/raft", "broker/group", "broker/shard", "broker/service")
+BEHIND_THE_API = ("broker/raft", "broker/group", "broker/archive", "broker/shard", "broker/service")
 LISTENERS = ("broker/connection", "broker/dns", "broker/kafka", "broker/native")
 PUBLIC = "client/include/"
 EXAMPLES = "client/examples/"

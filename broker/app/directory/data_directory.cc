@@ -119,6 +119,8 @@ Result<std::optional<NodeIdentity>> read_file_of(storage::Disk& disk, const std:
   if (!peers || number("groups") < 2 || number("groups") > kMostGroups)
     return bad("its groups or peers are missing or out of range");
   identity.groups = static_cast<std::uint32_t>(number("groups"));
+  if (const auto flags = json.find("restoring"); flags != json.end() && flags->is_string())
+    identity.restoring = flags->get<std::string>();
   identity.peers = std::move(*peers);
   if (!read_lists(json, identity)) return bad("its replicas or removed nodes are out of order or out of range");
   identity.level = static_cast<std::uint32_t>(std::clamp<std::int64_t>(number("level"), 0, INT32_MAX));
@@ -133,6 +135,7 @@ std::string text_of(const NodeIdentity& identity) {
   if (!identity.needs.empty()) json["needs"] = identity.needs;
   if (identity.guarded || std::ranges::find(identity.needs, kNeedsAuth) != identity.needs.end())
     json["posture"] = identity.guarded ? "guarded" : "open";
+  if (!identity.restoring.empty()) json["restoring"] = identity.restoring;
   if (identity.in_cluster() || identity.has_need(kNeedsRecovered)) json["groups"] = all_groups(identity).size();
   if (identity.in_cluster()) {
     json["level"] = identity.level;
@@ -194,6 +197,11 @@ void rewrite_identity(storage::Disk& disk, const std::string& directory, const N
 }
 
 }  // namespace
+
+Error unfinished_recovery(const NodeIdentity& identity, const std::string& directory) {
+  return {Errc::config, fmt::format("`sluiced recover{}` has not finished in {}; run it again",
+                                    identity.restoring.empty() ? "" : " --archive " + identity.restoring, directory)};
+}
 
 Error with_repair_advice(Error error, const NodeIdentity& identity) {
   if (error.code != Errc::corrupt && error.code != Errc::malformed && error.code != Errc::not_found) return error;

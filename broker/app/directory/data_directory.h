@@ -38,16 +38,20 @@ inline constexpr std::string_view kNeedsIssuers = "issuers";
 inline constexpr std::string_view kNeedsSpools = "spools";
 /// `_auth` may have the issuers and key sets that came with level 3.
 inline constexpr std::string_view kNeedsWideIssuers = "wide-issuers";
+/// `_cluster` may have the row of the archive, which a recovery must remove.
+inline constexpr std::string_view kNeedsArchive = "archive";
 /// The journal may have entries of direct writes that a start needs. A clean stop removes it. This is the last StoredKind.
 inline constexpr std::string_view kNeedsRuns = "runs";
 /// A member of a cluster may get any kind of data from the others.
 inline constexpr std::string_view kNeedsCluster = "cluster";
 /// `sluiced recover` is making a single node of a member, or has made one. It keeps the cluster's groups and data.
 inline constexpr std::string_view kNeedsRecovering = "recovering", kNeedsRecovered = "recovered";
-inline constexpr std::array kNeeds = {kNeedsGroups,   kNeedsPlatform, kNeedsDiscovery,  kNeedsAuth,
-                                      kNeedsDefaults, kNeedsCatalog,  kNeedsLocks,      kNeedsTransactions,
-                                      kNeedsQueues,   kNeedsIssuers,  kNeedsSpools,     kNeedsWideIssuers,
-                                      kNeedsRuns,     kNeedsCluster,  kNeedsRecovering, kNeedsRecovered};
+/// The directory is a restore beside the living cluster.
+inline constexpr std::string_view kNeedsDrill = "drill";
+inline constexpr std::array kNeeds = {
+    kNeedsGroups,  kNeedsPlatform,     kNeedsDiscovery, kNeedsAuth,       kNeedsDefaults,  kNeedsCatalog,
+    kNeedsLocks,   kNeedsTransactions, kNeedsQueues,    kNeedsIssuers,    kNeedsSpools,    kNeedsWideIssuers,
+    kNeedsArchive, kNeedsRuns,         kNeedsCluster,   kNeedsRecovering, kNeedsRecovered, kNeedsDrill};
 
 /// node.json: {"format": 1, "cluster_id": "...", "node_id": 1, "shards": 2}
 /// Format 2 also has "needs": ["groups"]. Programs that don't know one of these refuse the directory. It keeps
@@ -66,6 +70,7 @@ struct NodeIdentity {
   std::uint32_t level = 0;  ///< of the cluster; 0: not known yet
   /// The groups whose directories must exist. They ascend. nullopt: all_groups().
   std::optional<std::vector<RaftGroupId>> replicas = {};
+  std::string restoring = {};  ///< the flags of an unfinished restore, with its point
 
   bool has_need(std::string_view need) const { return std::ranges::find(needs, need) != needs.end(); }
   void add_need(std::string_view need) {
@@ -80,6 +85,8 @@ inline void guard(NodeIdentity& identity) {
   identity.add_need(kNeedsAuth);
 }
 
+/// The refusal of a directory with the need "recovering".
+Error unfinished_recovery(const NodeIdentity& identity, const std::string& directory);
 /// Adds to an error of damaged files what to do. A backup would make an old copy of a member.
 Error with_repair_advice(Error error, const NodeIdentity& identity);
 

@@ -7,6 +7,7 @@
 #include <charconv>
 
 #include "broker/core/commands.h"
+#include "protocol/platform/moment.h"
 
 namespace sluice::broker {
 namespace {
@@ -115,7 +116,7 @@ Result<Holdings> read_holdings(const NodeIdentity& identity, std::span<const std
 }
 
 Result<ReplicaChoice> choose_replicas(std::span<const Holdings> all, std::uint32_t least_groups,
-                                      const std::set<RaftGroupId>& lost) {
+                                      const std::set<RaftGroupId>& lost, std::span<const WallTime> archived) {
   const auto with_rows = newest_holder(all, kControllerGroup);
   if (!with_rows)
     return fail(Errc::invalid_argument,
@@ -149,6 +150,12 @@ Result<ReplicaChoice> choose_replicas(std::span<const Holdings> all, std::uint32
       choice.empty.push_back(group);
       choice.notes.push_back(fmt::format("Group {} is lost, with all records in its partitions of {}.", group.value,
                                          some_topics_text(topics->second)));
+    } else if (group.value < archived.size()) {
+      choice.archived.push_back(group);
+      choice.notes.push_back(
+          fmt::format("No directory has group {}, so its partitions of {} go back to the archive of {}. Add --from if "
+                      "another disk has it.",
+                      group.value, some_topics_text(topics->second), moment_text(archived[group.value].count())));
     } else {
       lacking.push_back(group);
     }

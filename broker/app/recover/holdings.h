@@ -42,7 +42,8 @@ struct ReplicaChoice {
   std::uint32_t groups = 0;  ///< of the cluster
   /// The groups to take from other directories, by the place of these among all.
   std::map<std::size_t, std::vector<RaftGroupId>> taken;
-  std::vector<RaftGroupId> empty;  ///< they are lost, or had no partition
+  std::vector<RaftGroupId> empty;     ///< they are lost, or had no partition
+  std::vector<RaftGroupId> archived;  ///< only the archive has them
   Term highest_term;
   /// As in Holdings. A group that was founded after a recovery has a low term, and high bases.
   std::map<RaftGroupId, std::uint64_t> epoch_bases;
@@ -50,8 +51,8 @@ struct ReplicaChoice {
 };
 
 /// The first of `all` is the survivor's, which knows of `least_groups`. The operator has given up the groups in `lost`.
-/// Errors: invalid_argument, which says what to do.
+/// `archived` has the time of each group in the archive. Errors: invalid_argument, which says what to do.
 Result<ReplicaChoice> choose_replicas(std::span<const Holdings> all, std::uint32_t least_groups,
-                                      const std::set<RaftGroupId>& lost);
+                                      const std::set<RaftGroupId>& lost, std::span<const WallTime> archived = {});
 
 }  // namespace sluice::broker

@@ -9,26 +9,24 @@
 #include <ctime>
 #include <filesystem>
 
+#include "broker/app/archive/archived_groups.h"
 #include "broker/app/directory/journal_directory.h"
 #include "broker/app/recover/recovery.h"
 #include "broker/core/cluster/levels.h"
 #include "protocol/base/random.h"
+#include "protocol/platform/reused_offsets.h"
 #include "protocol/transport/net/event_loop.h"
 
 namespace sluice::broker {
 namespace {
 
-/// The broker could not read the files that another user makes.
 Result<void> check_directory_owner(const std::string& directory) {
-  struct stat file{};
-  if (::stat((directory + "/node.json").c_str(), &file) != 0)
+  if (::access((directory + "/node.json").c_str(), F_OK) != 0)
     return fail(
         Errc::config,
         fmt::format("{} is no data directory that this user can read; give the --config or --data-dir of the broker",
                     directory));
-  if (file.st_uid == ::geteuid()) return {};
-  return fail(Errc::config,
-              fmt::format("{} belongs to another user; run the command with `sudo -u '#{}'`", directory, file.st_uid));
+  return check_owner(directory + "/node.json", directory);
 }
 
 void print_recovery_plan(const Settings& settings, const NodeIdentity& found, WallTime newest) {
@@ -44,22 +42,8 @@ void print_recovery_plan(const Settings& settings, const NodeIdentity& found, Wa
         "It becomes a single node with a new cluster id, and can't return to the old cluster.\n");
 }
 
-Result<void> ask_to_recover() {
-  if (::isatty(STDIN_FILENO) == 0)
-    return fail(Errc::invalid_argument,
-                "nothing was done, because there is no terminal to answer at; say --yes if it is meant");
-  fmt::print(stderr, "Recover it? [y/N] ");
-  const int answer = std::getchar();
-  return answer == 'y' || answer == 'Y' ? Result<void>() : fail(Errc::invalid_argument, "nothing was done");
-}
-
 void print_next_steps(const Settings& settings, const NodeIdentity& found) {
-  fmt::print(
-      "The directory is recovered.\n"
-      "New records get the offsets of lost ones. So the ids of jobs and of server-sent events can come again,\n"
-      "as can the revisions of key-value topics. Workers should recognise repeats by a job's unique id.\n"
-      "Consumers that know no leader epochs would skip new records, as librdkafka before 2.1 does.\n"
-      "Restart those, and then start the broker.\n");
+  fmt::print("The directory is recovered.\n{}Then start the broker.\n", kReusedOffsetsWarning);
   if (!found.in_cluster()) return;
   fmt::print("Keep the other nodes off until their data directories are empty. They could serve as the old cluster.\n");
   if (!settings.cluster_join.empty())
@@ -103,34 +87,45 @@ Result<StoppedNode> other_member(const std::string& flag, const StoppedNode& own
   return StoppedNode{std::move(settings), *std::move(identity)};
 }
 
-Result<void> recover_locked(const Settings& settings, storage::Disk& disk, const NodeIdentity& found,
-                            RecoverySources sources, bool confirmed) {
+}  // namespace
+
+Result<void> check_owner(const std::string& path, const std::string& directory) {
+  struct stat file{};
+  if (::stat(path.c_str(), &file) != 0 || file.st_uid == ::geteuid()) return {};
+  return fail(Errc::config,
+              fmt::format("{} belongs to another user; run the command with `sudo -u '#{}'`", directory, file.st_uid));
+}
+
+Result<void> ask_operator(std::string_view question) {
+  if (::isatty(STDIN_FILENO) == 0)
+    return fail(Errc::invalid_argument,
+                "nothing was done, because there is no terminal to answer at; say --yes if it is meant");
+  fmt::print(stderr, "{} [y/N] ", question);
+  const int answer = std::getchar();
+  return answer == 'y' || answer == 'Y' ? Result<void>() : fail(Errc::invalid_argument, "nothing was done");
+}
+
+Result<void> run_recovery(const Settings& settings, const NodeIdentity& found, RecoverySources sources,
+                          const std::function<Result<void>(const Recovery&, WallTime newest)>& agree) {
+  const auto disk = storage::make_thread_disk({});
   EventLoop loop({.spin = Nanos(0)});
   SeededRandom random(os_seed());
   const auto wait = [&] {
     bool due = false;
-    if (disk.in_flight() > 0) disk.wait();
+    if (disk->in_flight() > 0) disk->wait();
     loop.call_after(std::chrono::microseconds(100), [&] { due = true; });
     loop.run_while([&] { return !due; });
     return Result<void>();
   };
-  Recovery recovery(settings, found, {disk, loop, random, wait}, std::move(sources));
+  Recovery recovery(settings, found, {*disk, loop, random, wait}, std::move(sources));
   const auto newest = recovery.read();
   if (!newest) return fail(newest.error());
-  print_recovery_plan(settings, found, *newest);
-  for (const std::string& sentence : recovery.notes()) fmt::print("{}\n", sentence);
-  std::fflush(stdout);
-  if (auto agreed = confirmed ? Result<void>() : ask_to_recover(); !agreed) return agreed;
+  if (auto agreed = agree ? agree(recovery, *newest) : Result<void>(); !agreed) return agreed;
   const auto mended = recovery.run();
   if (!mended) return fail("the recovery has not finished, and has to run again", mended.error());
-  std::error_code ignored;  // the next invitation replaces the key anyway
-  std::filesystem::remove(settings.data_dir + "/cluster.key", ignored);
   for (const std::string& sentence : *mended) fmt::print("{}\n", sentence);
-  print_next_steps(settings, found);
   return {};
 }
-
-}  // namespace
 
 Result<void> recover_directory(const Settings& settings, const RecoverFlags& flags) {
   if (auto own = check_directory_owner(settings.data_dir); !own) return own;
@@ -138,18 +133,31 @@ Result<void> recover_directory(const Settings& settings, const RecoverFlags& fla
   const auto disk = storage::make_thread_disk({});
   const auto found = lock_and_identify(settings, *disk, locks);
   if (!found) return fail(found.error());
+  if (!found->restoring.empty()) return fail(unfinished_recovery(*found, settings.data_dir));
   if (!found->in_cluster() && (!flags.from.empty() || !flags.lost.empty()))
     return fail(Errc::config,
                 fmt::format("{} is of a single node, which has all its groups; leave out --from and --accept-lost",
                             settings.data_dir));
   RecoverySources sources;
+  if (!settings.archive_url.empty())
+    sources.find_archived = std::bind_front(find_archived_groups, settings, found->cluster_id);
   for (const std::uint32_t group : flags.lost) sources.lost.emplace(group);
   for (const std::string& flag : flags.from) {
     auto other = other_member(flag, {settings, *found}, *disk, locks);
     if (!other) return fail("--from " + flag, other.error());
     sources.others.push_back(*std::move(other));
   }
-  return recover_locked(settings, *disk, *found, std::move(sources), flags.confirmed);
+  const auto agree = [&](const Recovery& recovery, WallTime newest) {
+    print_recovery_plan(settings, *found, newest);
+    for (const std::string& sentence : recovery.notes()) fmt::print("{}\n", sentence);
+    std::fflush(stdout);
+    return flags.confirmed ? Result<void>() : ask_operator("Recover it?");
+  };
+  return run_recovery(settings, *found, std::move(sources), agree).map([&] {
+    std::error_code ignored;  // the next invitation replaces the key anyway
+    std::filesystem::remove(settings.data_dir + "/cluster.key", ignored);
+    print_next_steps(settings, *found);
+  });
 }
 
 }  // namespace sluice::broker

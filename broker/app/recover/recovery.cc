@@ -8,9 +8,8 @@
 #include "broker/app/directory/journal_directory.h"
 #include "broker/app/shard_unit.h"
 #include "broker/core/balance/balance_state_key.h"
-#include "broker/core/groups/group_rows.h"
+#include "broker/core/cluster/recovery_row.pb.h"
 #include "broker/core/tables/tables.h"
-#include "broker/core/topics/coordinator_topics.h"
 
 namespace sluice::broker {
 namespace {
@@ -64,9 +63,20 @@ Result<WallTime> Recovery::read() {
   auto known = static_cast<std::uint32_t>(all_groups(found_).size());
   for (const auto& shard : shards_)
     for (const auto& held : shard->replicas()) known = std::max(known, held->group().value + 1);
-  auto choice = choose_replicas(all, known, sources_.lost);
+  std::set<RaftGroupId> absent = sources_.lost;
+  for (const auto& [group, restart] : sources_.closed) absent.insert(group);
+  auto choice = choose_replicas(all, known, absent);
+  if (!choice && sources_.find_archived) {
+    auto archived = sources_.find_archived();
+    if (!archived)
+      return fail(choice.error().code, fmt::format("{}.\nThe archive can't give them: {}", choice.error().message,
+                                                   archived.error().message));
+    archived_ = *std::move(archived);
+    choice = choose_replicas(all, known, absent, archived_.times);
+  }
   if (!choice) return fail(choice.error());
   choice_ = *std::move(choice);
+  if (sources_.nodes > 1) choice_.empty.clear();
   if (found_.in_cluster()) single_.groups = choice_.groups;
   WallTime newest{0};
   Millis age(0);
@@ -89,16 +99,44 @@ Result<std::vector<std::string>> Recovery::run() {
                   .and_then([this] { return remove_leftovers(); })
                   .and_then([&] { return lead_alone(more_terms); })
                   .and_then([this] { return mend_rows(); })
-                  .and_then([this] { return end_transactions(); })
-                  .and_then([this] { return forget_producers(); });
-  for (const auto& [name, topic] : view_.topics())
-    if (done) done = mend_topic(topic);
-  if (const TopicInfo* const positions = view_.find(kGroupsTopic))
-    for (PartitionIndex index(0); done && index.value < kCoordinatorPartitions; index = index.next())
-      done = mend_positions(*positions, index);
-  if (done) done = mend_queues();
+                  .and_then([this] { return sources_.nodes > 1 ? close_other_groups() : mend_groups(); });
   if (done) done = turn_until([this] { return seams_.clock.steady() >= read_at_ + leaps_.least_duration(); });
   return done.and_then([this] { return finish(); }).map([this] { return mended_; });
+}
+
+/// The controller fills and mends them when the other nodes have joined.
+Result<void> Recovery::close_other_groups() {
+  single_.add_need(kNeedsCluster);
+  single_.level = settings_.level;
+  single_.replicas = {{kControllerGroup}};
+  pb::RecoveryRow recovery;
+  recovery.set_wanted_nodes(sources_.nodes);
+  for (const RaftGroupId group : sources_.lost) recovery.add_accepted(group.value);
+  std::vector<TableWrite> writes{{std::string(kRecoveryKey), recovery.SerializeAsString(), {}}};
+  for (const RaftGroupId group : all_groups(single_)) {
+    GroupRow row{{single_.node}, single_.node};
+    if (group != kControllerGroup)
+      row.restart = sources_.closed.contains(group) ? sources_.closed.at(group) : GroupRestart();
+    writes.push_back({group_row_key(group), encode_group_row(row), {}});
+  }
+  return write_rows(std::move(writes));
+}
+
+Result<void> Recovery::mend_groups() {
+  const WallTime now = seams_.clock.wall();
+  const EndOf end_of = [this](const TopicInfo& topic, PartitionIndex index) {
+    const Partition* const partition = find(topic, index);
+    return partition == nullptr ? Offset(0) : partition->state.end_offset();
+  };
+  Result<void> done = finish_commits();
+  if (done) done = mend_all([&](Replica& one) { return mend_transactions(view_, one, now); });
+  for (const RaftGroupId group : all_groups(single_))
+    if (done) done = apply(group, {forget_all_producers(replica(group))});
+  for (const auto& [name, topic] : view_.topics())
+    if (done) done = mend_topic(topic);
+  if (done) done = mend_all([&](Replica& one) { return mend_positions(view_, one, end_of, now); });
+  if (done) done = mend_all([&](Replica& one) { return mend_claims(view_, one, now); });
+  return done.and_then([this] { return mend_queues(); });
 }
 
 // ---- The shards ----
@@ -189,30 +227,36 @@ const Partition* Recovery::find(const TopicInfo& topic, PartitionIndex index) co
   return nth < topic.partitions.size() ? replica(topic.partitions[nth].group).find({topic.id, index}) : nullptr;
 }
 
-Result<void> Recovery::submit(RaftGroupId group, Command command) {
-  ++unanswered_;
-  replica(group).submit(std::move(command),
-                        [this](const Result<std::uint64_t>& done) { take_answer(done.map([](std::uint64_t) {})); });
-  return await_answers();
+Result<void> Recovery::apply(RaftGroupId group, Mends mends) {
+  Result<void> done;
+  for (auto mend = mends.begin(); done && mend != mends.end(); ++mend) {
+    if (!mend->sentence.empty()) mended_.push_back(mend->sentence);
+    ++unanswered_;
+    apply_mend(replica(group), std::move(*mend), std::bind_front(&Recovery::take_answer, this));
+    done = await_answers();
+  }
+  return done;
 }
 
-Result<void> Recovery::append(RaftGroupId group, const PartitionId& partition, const SharedBytes& batch) {
-  ++unanswered_;
-  replica(group).append(
-      {partition, parse_batch_header(batch).value(), batch, false,
-       [this](const Result<AppendResult>& result) { take_answer(result.map([](const AppendResult&) {})); }});
-  return await_answers();
+Result<void> Recovery::mend_all(const std::function<Mends(Replica&)>& rule) {
+  for (const RaftGroupId group : all_groups(single_))
+    for (Mends mends = rule(replica(group)); !mends.empty(); mends = rule(replica(group)))
+      if (auto done = apply(group, mends); !done) return done;
+  return {};
+}
+
+Result<void> Recovery::finish_commits() {
+  Result<void> done;
+  for (const RaftGroupId group : all_groups(single_))
+    for (const auto& [id, row] : open_transactions_in(view_, replica(group)))
+      for (const PartitionId& partition : row.partitions)
+        if (done && row.state == TransactionState::prepare_commit)
+          done = mend_all([&](Replica& one) { return mend_commit(one, partition, row.marker(LeaderEpoch(0))); });
+  return done;
 }
 
 Result<void> Recovery::write_rows(std::vector<TableWrite> writes) {
   return submit(kControllerGroup, WriteTableCommand{std::string(kClusterTable), std::move(writes)});
-}
-
-/// A known producer whose last batches are lost would get a fatal error. An unknown one may begin at any sequence.
-Result<void> Recovery::forget_producers() {
-  for (const RaftGroupId group : all_groups(single_))
-    if (auto done = submit(group, ExpireProducersCommand{replica(group).group_time_ms() + 1}); !done) return done;
-  return {};
 }
 
 /// The next start writes the row of this node.
@@ -232,7 +276,7 @@ Result<void> Recovery::mend_rows() {
   if (found_.in_cluster())
     for (const auto& [id, row] : view_.node_rows()) writes.push_back({node_row_key(id), std::nullopt, {}});
   for (const auto& [group, row] : view_.group_rows()) writes.push_back({group_row_key(group), std::nullopt, {}});
-  for (const std::string_view key : {kBalancePausedKey, kBalanceStateKey})
+  for (const std::string_view key : {kBalancePausedKey, kBalanceStateKey, kArchiveKey, kRecoveryKey})
     if (replica(kControllerGroup).table(kClusterTable)->find(key) != nullptr)
       writes.push_back({std::string(key), std::nullopt, {}});
   return write_rows(std::move(writes));
@@ -249,6 +293,10 @@ Result<void> Recovery::mend_topic(const TopicInfo& topic) {
     const Partition* const partition = find(topic, index);
     index = index.next();
     if (placed.group == kControllerGroup) continue;
+    if (partition != nullptr && sources_.emptied.contains(topic.id))
+      if (auto done = submit(placed.group, AdvanceStartCommand{partition->state.id(), partition->state.end_offset()});
+          !done)
+        return done;
     if (partition == nullptr)
       ++missing;
     else if (partition->state.settings() != settings)
@@ -263,35 +311,6 @@ Result<void> Recovery::mend_topic(const TopicInfo& topic) {
   again.growing.clear();
   again.altering = false;
   return write_rows({{topic_row_key(topic.name), encode_topic_row(again), {}}});
-}
-
-/// A group whose position is beyond the end of a partition would skip its next records.
-Result<void> Recovery::mend_positions(const TopicInfo& positions, PartitionIndex index) {
-  const Partition* const stored = find(positions, index);
-  if (stored == nullptr || !stored->latest) return {};
-  std::vector<SharedBytes> batches;
-  stored->latest->for_each(all_offsets_prefix(), {}, [&](std::string_view key, const LatestRecord& record) {
-    const auto of = parse_offset_key(key);
-    auto position = decode_offset(record.value, record.headers);
-    if (!of || !position) return true;
-    const TopicInfo* const topic = view_.find(of->topic);
-    const Partition* const partition = topic == nullptr ? nullptr : find(*topic, of->partition);
-    const Offset end = partition == nullptr ? Offset(0) : partition->state.end_offset();
-    if (topic == nullptr || position->offset <= end) return true;
-    mended_.push_back(fmt::format("Group {:?} goes back from offset {} to {}, where partition {} of topic {} ends.",
-                                  of->group, position->offset.value, end.value, of->partition.value, of->topic));
-    position->offset = end;
-    position->leader_epoch = LeaderEpoch(-1);
-    BatchBuilder builder({});
-    builder.add(seams_.clock.wall().count(), as_bytes(key), as_bytes(encode_offset(*position)),
-                offset_headers(*position));
-    batches.push_back(SharedBytes::take(builder.build()));
-    return true;
-  });
-  const RaftGroupId group = positions.partitions[static_cast<std::size_t>(index.value)].group;
-  for (const SharedBytes& batch : batches)
-    if (auto appended = append(group, stored->state.id(), batch); !appended) return appended;
-  return {};
 }
 
 }  // namespace sluice::broker

@@ -17,8 +17,10 @@
 
 #include "broker/app/directory/data_directory.h"
 #include "broker/app/recover/holdings.h"
-#include "broker/app/recover/leaps.h"
 #include "broker/app/settings/settings.h"
+#include "broker/core/cluster/leaps.h"
+#include "broker/group/checkpoint_file.h"
+#include "broker/service/recovery/mending.h"
 #include "broker/shard/shard.h"
 
 namespace sluice::broker {
@@ -30,10 +32,21 @@ struct RecoverySeams {
   std::function<Result<void>()> wait;  ///< lets the disk and the clock's timers go on; an error ends the recovery
 };
 
+struct ArchivedGroups {
+  std::vector<WallTime> times;  ///< of each group's part
+  /// Fills a directory, and returns the checkpoint that it still lacks.
+  std::function<Result<Checkpoint>(RaftGroupId, const std::string& directory)> fetch;
+};
+
 /// Where the groups come from that a survivor lacks.
 struct RecoverySources {
-  std::vector<StoppedNode> others;  ///< members of the same cluster
-  std::set<RaftGroupId> lost;       ///< these begin empty if no directory has them
+  std::vector<StoppedNode> others;                             ///< members of the same cluster
+  std::set<RaftGroupId> lost;                                  ///< these begin empty if no directory has them
+  std::function<Result<ArchivedGroups>()> find_archived = {};  ///< is called only if other groups are missing
+  // The rest is of a restore.
+  std::uint32_t nodes = 1;  ///< with more, the node becomes the first member of a cluster, and has only group 0
+  std::map<RaftGroupId, GroupRestart> closed = {};  ///< the other groups of that cluster
+  std::set<TopicId> emptied = {};                   ///< fillers stand for their records
 };
 
 class Recovery final : private ApplyObserver {
@@ -66,24 +79,22 @@ class Recovery final : private ApplyObserver {
   void take_answer(const Result<void>& outcome);
   Replica& replica(RaftGroupId group) const { return *shards_[group.value % shards_.size()]->replica(group); }
   const Partition* find(const TopicInfo& topic, PartitionIndex index) const;
-  Result<void> submit(RaftGroupId group, Command command);
+  Result<void> apply(RaftGroupId group, Mends mends);
+  /// Repeats a rule on each group until it asks for nothing.
+  Result<void> mend_all(const std::function<Mends(Replica&)>& rule);
+  Result<void> submit(RaftGroupId group, Command command) { return apply(group, {{std::move(command)}}); }
   Result<void> write_rows(std::vector<TableWrite> writes);
   Result<void> mark();
   Result<void> lead_alone(const Shard::MoreTerms& more_terms);
   Result<void> drain();
   Result<void> mend_rows();
-  Result<void> append(RaftGroupId group, const PartitionId& partition, const SharedBytes& batch);
-  Result<void> append_marker(const PartitionId& partition, const Marker& marker);
-  Result<void> end_transactions();
-  Result<void> remove_transactional_ids(const TopicInfo& ids, PartitionIndex index);
-  Result<void> abort_transactions(const TopicInfo& topic, PartitionIndex index);
-  Result<void> forget_producers();
+  Result<void> mend_groups();
+  Result<void> close_other_groups();
+  Result<void> finish_commits();
   Result<void> mend_topic(const TopicInfo& topic);
   Result<void> mend_queues();
   Result<void> detach_unknown_queues(RaftGroupId group);
   Result<void> mend_queue(QueueDefinition queue);
-  Result<void> mend_claim(const std::string& queue);
-  Result<void> mend_positions(const TopicInfo& positions, PartitionIndex index);
   Result<void> finish();
   // recovery_gathering.cc
   Result<void> gather();
@@ -98,6 +109,7 @@ class Recovery final : private ApplyObserver {
   const RecoverySeams seams_;
   const RecoverySources sources_;
   ReplicaChoice choice_;
+  ArchivedGroups archived_;
   NodeIdentity single_;
   Leaps leaps_;
   SteadyTime read_at_{0};

@@ -8,9 +8,9 @@
 #include <algorithm>
 
 #include "broker/app/directory/journal_directory.h"
-#include "broker/app/recover/file_trees.h"
 #include "broker/app/recover/recovery.h"
 #include "broker/app/shard_unit.h"
+#include "storage/io/file_trees.h"
 #include "storage/journal/journal_format.h"
 
 namespace sluice::broker {
@@ -24,7 +24,7 @@ std::string group_in(const std::string& directory, RaftGroupId group) {
 }  // namespace
 
 Result<void> Recovery::gather() {
-  if (choice_.taken.empty() && choice_.empty.empty()) return mark();
+  if (choice_.taken.empty() && choice_.empty.empty() && choice_.archived.empty()) return mark();
   close_shards();
   Result<void> done = remove_file_tree(seams_.disk, gathering_in(settings_));
   std::vector<RaftGroupId> ready = choice_.empty;
@@ -36,6 +36,12 @@ Result<void> Recovery::gather() {
   }
   for (const RaftGroupId group : choice_.empty)
     if (done) done = prepare_empty(group);
+  for (const RaftGroupId group : choice_.archived) {
+    if (done)
+      done = archived_.fetch(group, group_in(gathering_in(settings_), group))
+                 .and_then(std::bind_front(&Recovery::write_gathered, this));
+    ready.push_back(group);
+  }
   if (!done) {
     close_shards();
     static_cast<void>(remove_file_tree(seams_.disk, gathering_in(settings_)));  // the first error says more

@@ -6,10 +6,7 @@
 #include <utility>
 
 #include "broker/app/recover/recovery.h"
-#include "broker/core/groups/consumer_group.pb.h"
-#include "broker/core/groups/consumer_group_rows.h"
 #include "broker/core/queues/queue_rows.h"
-#include "broker/core/topics/coordinator_topics.h"
 #include "broker/group/queue_machine.h"
 
 namespace sluice::broker {
@@ -21,7 +18,6 @@ Result<void> Recovery::mend_queues() {
   for (const auto& [name, queue] : view_.queues().rows()) {
     single_.add_need(kNeedsQueues);
     if (done && queue.exists()) done = mend_queue(queue);
-    if (done && queue.exists()) done = mend_claim(name);
   }
   return done;
 }
@@ -68,19 +64,6 @@ Result<void> Recovery::mend_queue(QueueDefinition queue) {
   }
   if (queue.phase != QueuePhase::altering) return {};
   return write_rows({{queue_row_key(queue.name), encode_queue_row(queue), {}}});
-}
-
-Result<void> Recovery::mend_claim(const std::string& queue) {
-  const TopicInfo* const topic = view_.find(kGroupsTopic);
-  const PartitionIndex index = coordinator_partition(queue);
-  const Partition* const stored = topic == nullptr ? nullptr : find(*topic, index);
-  if (stored == nullptr || !stored->latest || stored->latest->find(share_group_key(queue))) return {};
-  pb::ShareGroupRow row;
-  row.set_epoch(1);
-  BatchBuilder builder({});
-  builder.add(seams_.clock.wall().count(), as_bytes(share_group_key(queue)), as_bytes(row.SerializeAsString()), {});
-  return append(topic->partitions[static_cast<std::size_t>(index.value)].group, stored->state.id(),
-                SharedBytes::take(builder.build()));
 }
 
 }  // namespace sluice::broker

@@ -8,7 +8,7 @@
 namespace sluice::broker {
 
 inline constexpr const char* kRecoverHelp =
-    "make a single node of a stopped survivor of a cluster, or of an old copy of a data directory";
+    "restore from the archive, or make a single node of a stopped survivor or of an old data directory";
 
 struct FlagHelp {
   std::string name;

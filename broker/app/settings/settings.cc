@@ -167,6 +167,16 @@ Result<void> set_zone(Settings& s, std::string_view name, std::string_view value
   s.cluster_zone = std::string(value);
   return {};
 }
+Result<void> set_archive_url(Settings& s, std::string_view name, std::string_view value) {
+  if (value.starts_with("file:///")) value.remove_prefix(7);
+  if (value.find("://") != std::string_view::npos && !value.starts_with("s3://"))
+    return fail(
+        Errc::config,
+        fmt::format("setting {} is wrong: it is s3://BUCKET/PREFIX or a folder, and archive.endpoint names the server",
+                    name));
+  s.archive_url = std::string(value);
+  return {};
+}
 Result<void> set_scrub_days(Settings& s, std::string_view name, std::string_view value) {
   double days = 0;
   const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), days);
@@ -449,6 +459,24 @@ const std::vector<Setting>& all_settings() {
        number(&Settings::disk_min_free_bytes, 0, kTiB)},
       {"disk.reserve_bytes", "16MiB", "space that a shard sets aside to keep deletes possible on a full disk",
        number(&Settings::disk_reserve_bytes, 0, 1ULL << 30)},
+      {"archive.url",
+       "",
+       "s3://BUCKET/PREFIX, or a folder that all nodes share, for the backup of the cluster",
+       {set_archive_url, text_of(&Settings::archive_url)}},
+      {"archive.key_file", "", "file with the secret that encrypts the archive: 32 characters or more",
+       text(&Settings::archive_key_file)},
+      {"archive.every_ms", "300000", "time between two points of the archive",
+       number(&Settings::archive_every_ms, 100, 86'400'000)},
+      {"archive.keep_days", "14", "the archive keeps so many daily points, beside 24 hourly ones",
+       number(&Settings::archive_keep_days, 1, 3'650)},
+      {"archive.hour_ms", "3600000",
+       "the length of an hour when the archive deletes old points; only tests should shorten it",
+       number(&Settings::archive_hour_ms, 1, 3'600'000)},
+      {"archive.endpoint", "", "URL of an S3 server other than AWS", text(&Settings::archive_endpoint)},
+      {"archive.region", "", "region of the bucket; empty: AWS_REGION, or us-east-1", text(&Settings::archive_region)},
+      {"archive.ca_file", "", "CA of the S3 server; empty: those of the system", text(&Settings::archive_ca_file)},
+      {"archive.credentials", "", "file of credentials in AWS's format, or `instance`; empty: AWS's variables",
+       text(&Settings::archive_credentials)},
       {"disk.scrub_days",
        "14",
        "the node checks all its segments and checkpoints once in this time; 0: never",

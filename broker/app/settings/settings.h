@@ -18,6 +18,7 @@
 #include "protocol/base/error.h"
 #include "protocol/base/log.h"
 #include "protocol/transport/net/address.h"
+#include "storage/objects/object_store.h"
 
 namespace sluice::broker {
 
@@ -113,6 +114,11 @@ struct Settings {
   std::size_t read_ahead_from_bytes = 256U << 10;
   std::uint64_t disk_min_free_bytes = 64ULL << 20;
   std::uint64_t disk_reserve_bytes = 16ULL << 20;  ///< per shard
+  std::string archive_url, archive_key_file, archive_endpoint, archive_region, archive_ca_file, archive_credentials;
+  std::int64_t archive_every_ms = 300'000, archive_hour_ms = 3'600'000;
+  std::uint32_t archive_keep_days = 14;
+  /// No setting: only the program links the client for S3.
+  Result<std::unique_ptr<storage::ObjectStore>> (*open_bucket)(const Settings&) = nullptr;
   double disk_scrub_days = 14;
   std::int64_t retention_check_ms = 60'000;
   std::int64_t checkpoint_idle_ms = 10'000;

@@ -10,6 +10,7 @@
 #include <memory>
 #include <utility>
 
+#include "broker/app/archive/archive_access.h"
 #include "broker/app/directory/auth_files.h"
 #include "broker/app/directory/certificate_files.h"
 #include "broker/app/directory/cluster_files.h"
@@ -101,6 +102,14 @@ struct Checker {
     if (const auto key = key_of_setting(settings); !key) add("cluster.key_file", key.error().message);
   }
 
+  void archive() {
+    if (settings.archive_url.empty()) return;
+    if (const auto access = open_archive(settings); !access)
+      add("archive.url", access.error().message);
+    else if (const auto folders = access->store->folders(); !folders)
+      found.warnings.push_back(folders.error().message);  // the broker serves without its archive
+  }
+
   void tls() {
     if (is_wrong("tls.cert") || is_wrong("tls.key")) return;
     const auto files = read_operator_files(settings);
@@ -149,6 +158,7 @@ SettingsCheck check_settings(const Settings& settings, const std::vector<Setting
   checker.directories();
   checker.tls();
   checker.cluster();
+  checker.archive();
   checker.first_admin();
   checker.engine();
   return std::move(checker.found);

@@ -6,6 +6,7 @@
 #include "broker/app/node_certificates.h"
 #include "broker/app/shard_unit.h"
 #include "broker/core/topics/telemetry_share.h"
+#include "broker/service/archive/archive_service.h"
 #include "broker/service/gather.h"
 #include "broker/service/records/own_figures.h"
 #include "protocol/transport/process/log_writer.h"
@@ -60,6 +61,9 @@ NodeSnapshot ShardUnit::node_snapshot() {
     const LoginPlaces& places = connections_->logins();
     node.unauthenticated = {places.used, places.timed_out, places.evicted};
   }
+  node.archive = known_archive_status(services_.context());
+  if (!node.archive.url.empty() && !node.archive.unprotected)
+    node.archive.unprotected = std::chrono::duration_cast<Millis>(clock_.steady() - started_at_);
   if (auto space = shard_.disk_space()) node.disk = *space;
   if (auto space = shard_.journal_disk_space()) node.journal_disk = *space;
   if (TelemetryPartitions::of(view).all() > 0)

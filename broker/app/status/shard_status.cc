@@ -95,6 +95,9 @@ NodeFacts ShardUnit::facts_behind(const NodeSnapshot& node, const NodeStatus& st
   facts.services.has_more_marked = node.registry.marked_services > RegistryStats::kMostServices;
   facts.issuers = node.access.issuers;
   facts.users = node.users;
+  facts.is_drill = identity_.has_need(kNeedsDrill);
+  facts.archive = node.archive;
+  facts.archive_is_beside_data = archive_is_beside_data_;
   return facts;
 }
 
@@ -140,6 +143,8 @@ NodeStatus ShardUnit::status_of(const NodeSnapshot& node) {
   const TelemetryPartitions sharing = TelemetryPartitions::of(services_.cluster());
   status.free_telemetry_shares = sharing.free_shares(budget, false);
   status.free_log_shares = sharing.free_shares(budget, true);
+  status.has_archive = !node.archive.url.empty();
+  if (node.archive.exact) status.archive_age_ms = node.archive.exact->age_ms;
   status.sessions = node.locks.sessions;
   status.locks = node.locks.locks;
   status.problems = find_problems(facts_behind(node, status));

@@ -364,6 +364,7 @@ export interface ClusterNode {
   problems?: string[];
   uptime_ms?: number;
   disk?: Disk | null;
+  archive?: { age_ms?: number };
   telemetry?: { used_bytes: number; budget_bytes: number };
   memory?: { used_bytes: number };
   connections?: { kafka: number; native: number };

@@ -133,6 +133,7 @@ class ClusterPlanner {
   void balance() {
     BalanceState& state = plan_.state;
     const auto is_repair = [](const Draft::Move& move) { return move.to != nullptr && move.from->replaced; };
+    if (std::ranges::any_of(facts_.groups, [](const auto& group) { return group.row->is_closed(); })) return;
     if (is_blind_ || std::ranges::any_of(draft_.moves, is_repair)) return;
     if (!is_small() && relieve_disks(draft_)) return;
     const bool all_led = std::ranges::count(facts_.groups, NodeId(), &ClusterFacts::Group::leader) == 0;
@@ -183,7 +184,7 @@ class ClusterPlanner {
     row.preferred = group.preferred->id;
     if (row == before) return;
     is_due_ = true;
-    if (group.facts->row && group.facts->leader == NodeId()) return;
+    if (group.facts->row && (group.facts->leader == NodeId() || before.is_closed())) return;
     if (row.preferred != before.preferred || before.members.size() < kMostVoters) row.preferred_ms = facts_.now.count();
     if (row.members != before.members) {
       row.first = group.id.value >= facts_.groups.size();

@@ -120,6 +120,10 @@ class HealthOfGroups {
     const std::vector<NodeId> sound = is_led ? sound_voters(view_, group, replicas) : std::vector<NodeId>();
     const std::size_t voters = replicas.voters.size(), wanted = wanted_voters(group);
     ++health_.groups;
+    if (const GroupRow* const row = view_.group_row(group); row != nullptr && row->restart) {
+      health_.closed_groups += row->is_closed() ? 1 : 0;
+      health_.restarted_alone += !row->is_closed() && voters < wanted ? 1 : 0;
+    }
     if (sound.size() < kMostVoters && is_newly_founded(view_, group)) return;
     const auto may_die = [&](NodeId node) {
       return outlives(view_, sound, voters, [node](NodeId other) { return other == node; });

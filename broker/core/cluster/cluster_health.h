@@ -30,6 +30,8 @@ struct ClusterHealth {
     std::string_view code;  ///< as that of the node's own problem
     std::string text;       ///< whole sentences, with advice
   };
+  std::uint32_t closed_groups = 0;
+  std::uint32_t restarted_alone = 0;  ///< groups that have begun again, and still have one voter
   std::vector<Fault> faults;
   std::vector<Member> members;  ///< by id, without those that were removed
   std::uint32_t groups = 0, without_leader = 0;

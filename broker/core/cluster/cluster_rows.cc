@@ -215,6 +215,15 @@ std::string encode_group_row(const GroupRow& row) {
   stored.set_to(row.to.value);
   stored.set_moved_ms(row.moved_ms);
   stored.set_preferred_ms(row.preferred_ms);
+  if (row.restart) {
+    pb::GroupRow::Restart& restart = *stored.mutable_restart();
+    restart.set_closed(row.restart->is_closed);
+    restart.set_source(row.restart->source.value);
+    restart.set_from(static_cast<std::uint32_t>(row.restart->from));
+    restart.set_term(row.restart->term.value);
+    restart.set_series(row.restart->series);
+    restart.set_part(row.restart->part);
+  }
   return serialized(stored);
 }
 
@@ -230,6 +239,9 @@ Result<GroupRow> decode_group_row(std::string_view value) {
                NodeId(stored->to()),
                stored->moved_ms(),
                stored->preferred_ms()};
+  if (const auto& restart = stored->restart(); stored->has_restart())
+    row.restart = {restart.closed(),     NodeId(restart.source()), static_cast<GroupRestart::From>(restart.from()),
+                   Term(restart.term()), restart.series(),         restart.part()};
   for (const std::int32_t node : stored->members()) {
     if (node <= (row.members.empty() ? 0 : row.members.back().value) || row.members.size() == kMostControllerVoters)
       return fail(Errc::malformed, "a group's row has too many members, or they do not ascend");

@@ -32,6 +32,8 @@ Result<void> ClusterView::apply_row(std::string_view key, std::optional<std::str
   if (const auto topic = topic_of_row(key)) return apply_topic(*topic, value, revision);
   if (key.starts_with(kNodePrefix)) return apply_node(key, value);
   if (key.starts_with(kGroupRowKeys)) return apply_group(key, value, revision);
+  if (key == kArchiveKey) archive_row_ = value.value_or("");
+  if (key == kRecoveryKey) recovery_row_ = value.value_or("");
   if (key == kBalancePausedKey) balance_paused_ = value.has_value();
   if (key.starts_with(kDefaultKeys)) return apply_default(key.substr(kDefaultKeys.size()), value);
   if (key == kLevelKey && value) return decode_level_row(*value).map([this](std::uint32_t level) { level_ = level; });

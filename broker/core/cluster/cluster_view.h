@@ -10,6 +10,8 @@
 //   group/G          GroupRow        see group_row.h; from level 2 on
 //   balance          BalanceRow      see balance/cluster_facts.h; only the controller reads it
 //   balance_paused   NumberRow       the wall time since which balancing is paused; absent: it is not
+//   archive          ArchiveRow      see archive/archive_row.proto
+//   recovery         RecoveryRow     see recovery_row.proto
 //   level            NumberRow       see levels.h; a single node has none
 //   log_level/ID     LogLevelRow     see log_level_row.h
 //   default/NAME     text            see topic_defaults.h
@@ -40,6 +42,7 @@ inline constexpr std::string_view kProducerIdsKey = "producer_ids";
 inline constexpr std::string_view kNodeChangesKey = "node_changes";
 inline constexpr std::string_view kLevelKey = "level";
 inline constexpr std::string_view kBalancePausedKey = "balance_paused";
+inline constexpr std::string_view kArchiveKey = "archive", kRecoveryKey = "recovery";
 inline constexpr RaftGroupId kControllerGroup{0};
 inline constexpr std::size_t kMaxTopicNameSize = 249;
 inline constexpr std::size_t kMaxPartitionsOfTopic = 40'000;  ///< its row must fit into a table's largest row
@@ -182,6 +185,10 @@ class ClusterView {
   /// The rows of the groups. A single node has none, and neither has a cluster below level 2.
   const std::map<RaftGroupId, GroupRow>& group_rows() const { return group_rows_; }
   const GroupRow* group_row(RaftGroupId group) const;
+  bool is_closed(RaftGroupId group) const { return group_row(group) != nullptr && group_row(group)->is_closed(); }
+  /// The encoded values of these rows; empty: there is none.
+  const std::string& archive_row() const { return archive_row_; }
+  const std::string& recovery_row() const { return recovery_row_; }
   bool is_balance_paused() const { return balance_paused_; }
   /// If no leader has told them, they are the members of the row. Without a row, the only replica is that of `self`.
   GroupReplicas replicas(RaftGroupId group, NodeId self) const;
@@ -219,6 +226,7 @@ class ClusterView {
   std::map<RaftGroupId, GroupReplicas> replicas_;
   std::map<RaftGroupId, GroupRow> group_rows_;
   bool balance_paused_ = false;
+  std::string archive_row_, recovery_row_;
   std::map<RaftGroupId, std::size_t> partitions_by_group_;  ///< groups without partitions are absent
   std::size_t partition_count_ = 0;
   std::uint64_t topics_revision_ = 1;

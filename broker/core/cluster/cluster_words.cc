@@ -91,4 +91,16 @@ std::string_view move_state_name(const BalanceReport::Move& move) {
   return move.begun ? "moving" : "waiting";
 }
 
+std::string topics_text(const ClusterView& view, RaftGroupId group) {
+  constexpr std::size_t kMostNamed = 20;
+  std::string text;
+  std::size_t count = 0;
+  for (const bool internal : {false, true})
+    for (const auto& [name, topic] : view.topics())
+      if (topic.internal == internal && std::ranges::count(topic.partitions, group, &PartitionPlacement::group) > 0 &&
+          ++count <= kMostNamed)
+        text += (text.empty() ? "" : ", ") + name;
+  return count > kMostNamed ? fmt::format("{} and {} more", text, count - kMostNamed) : text;
+}
+
 }  // namespace sluice::broker

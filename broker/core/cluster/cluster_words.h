@@ -23,4 +23,7 @@ std::string_view move_reason_name(MoveReason reason);
 /// waiting, moving, stuck, or blocked (a necessary move has no place)
 std::string_view move_state_name(const BalanceReport::Move& move);
 
+/// The first topics that have partitions in the group, those of users first; empty: it has none.
+std::string topics_text(const ClusterView& view, RaftGroupId group);
+
 }  // namespace sluice::broker

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,6 +19,19 @@ inline constexpr std::string_view kGroupRowKeys = "group/";
 /// Why a row's members have changed. The numbers are stored.
 enum class MoveReason : std::uint8_t { none = 0, growth = 1, dead_node = 2, removal = 3, zone = 4, bytes = 5 };
 
+/// A group that has lost its majority begins again on one node (docs/internals/recovery.md).
+struct GroupRestart {
+  enum class From : std::uint8_t { replica = 0, part = 1, nothing = 2 };  ///< the numbers are stored
+
+  bool is_closed = true;  ///< the group has no leader for clients, coordinators and rounds
+  NodeId source = {};     ///< 0: none is chosen yet, and the row's members mean nothing
+  From from = From::replica;
+  Term term = {};           ///< a replica whose log has this term is of the new group
+  std::string series = {};  ///< with `part`, a PartSummary: the group in the archive
+  std::string part = {};
+  friend bool operator==(const GroupRestart&, const GroupRestart&) = default;
+};
+
 struct GroupRow {
   /// They ascend, and are not empty. Three or more of them all vote; of fewer, only one does. The row of the controller's
   /// group names only its voters, because all other nodes are its standbys.
@@ -29,7 +43,9 @@ struct GroupRow {
   NodeId from = {}, to = {};                    ///< 0 = none
   std::int64_t moved_ms = 0, preferred_ms = 0;  ///< wall times; 0 = never
   std::uint64_t revision = 0;                   ///< of the row; not encoded
+  std::optional<GroupRestart> restart = {};     ///< it stays until the group has its voters again
 
+  bool is_closed() const { return restart && restart->is_closed; }
   bool names(NodeId node) const { return std::ranges::binary_search(members, node); }
   friend bool operator==(const GroupRow&, const GroupRow&) = default;
 };

@@ -53,6 +53,8 @@ inline constexpr std::uint32_t kLevelOfRouteTurns = 3;
 inline constexpr std::uint32_t kLevelOfWideIssuers = 3;
 /// From this level on, journals may have carried entries.
 inline constexpr std::uint32_t kLevelOfCarrying = 3;
+/// From this level on, the cluster may have an archive, and groups may begin again after a loss.
+inline constexpr std::uint32_t kLevelOfArchive = 3;
 
 /// Whether a program of level `own` can be a member. A cluster's level of 0 is not known yet. Errors: unsupported.
 Result<void> check_level(std::uint32_t cluster, std::uint32_t own);

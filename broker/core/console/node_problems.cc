@@ -6,6 +6,7 @@
 #include <functional>
 
 #include "broker/core/cluster/cluster_words.h"
+#include "broker/core/console/archive_problems.h"
 #include "broker/core/console/phrases.h"
 #include "protocol/base/byte_sizes.h"
 #include "protocol/base/size_text.h"
@@ -136,10 +137,13 @@ struct Finder {
       add(Severity::error, "groups_without_leader",
           fmt::format("{} of {} Raft groups have no leader: their partitions are not served", health.without_leader,
                       health.groups),
-          fmt::format("a group needs two of its three nodes; `sluice cluster status` shows which nodes are down. {}",
-                      health.members.size() > kMostVoters
-                          ? "Start them; other nodes can't take over a group without its majority"
-                          : "If two are lost for good, `sluiced recover` makes a single node of the third"));
+          health.closed_groups > 0
+              ? "a recovery is under way, and `sluice cluster status` shows its progress"
+              : fmt::format(
+                    "a group needs two of its three nodes; `sluice cluster status` shows which nodes are down. {}",
+                    health.members.size() > kMostVoters
+                        ? "Start them. If they are gone for good, run `sluice cluster recover --lost NODES`"
+                        : "If two are lost for good, `sluiced recover` makes a single node of the third"));
     if (std::ranges::count(health.faults, "all_replicas_damaged", &ClusterHealth::Fault::code) > 0)
       add(Severity::error, "all_replicas_damaged",
           "all replicas of a Raft group are damaged: some records are not served",
@@ -427,6 +431,10 @@ struct Finder {
   }
 
   void process() {
+    if (node.is_drill)
+      add(Severity::notice, "drill",
+          "this node is a drill: it has an old point of the archive, and --topics may have left topics empty",
+          "copy what you need with `sluice backup`; then stop it, and delete its data directory");
     if (node.shards.empty()) found.insert(found.begin(), stuck_shard());
     if (node.log_dropped_ago && *node.log_dropped_ago < kNewsOfTheLog)
       add(Severity::warning, "log_lines_lost", "lines of the broker's log were lost during the last hour",
@@ -471,6 +479,8 @@ std::vector<Problem> find_problems(const NodeFacts& node) {
   finder.certificate_expiry();
   finder.services();
   finder.issuers();
+  for (const Problem& one : problems_of_archive(node.archive, node.archive_is_beside_data))
+    finder.add(one.severity, one.code, one.text, one.advice);
   finder.mark_restarts();
   return std::move(finder.found);
 }

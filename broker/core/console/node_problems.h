@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/core/archive/archive_status.h"
 #include "broker/core/cluster/cluster_health.h"
 #include "broker/core/console/certificate_faults.h"
 #include "broker/core/console/issuer_state.h"
@@ -79,6 +80,8 @@ struct NodeFacts {
   Services services;
   std::vector<IssuerState> issuers;
   UserAmounts users;
+  ArchiveStatus archive;
+  bool archive_is_beside_data = false, is_drill = false;
 };
 
 std::vector<Problem> find_problems(const NodeFacts& node);

@@ -107,6 +107,9 @@ JsonText node_json(const ApiCall& call, const ClusterHealth::Member& member, con
   if (figures.balance)
     if (const auto used = figures.balance->nodes.find(row.id); used != figures.balance->nodes.end())
       json.add({{"replica_bytes", used->second.replica_bytes}, {"load_bytes_per_second", used->second.load}});
+  if (told->has_archive())
+    json.add({{"archive", told->has_archive_age_ms() ? JsonText::object({{"age_ms", told->archive_age_ms()}})
+                                                     : JsonText::object({})}});
   if (told->telemetry_budget_bytes() != 0)
     json.add({{"telemetry", JsonText::object({{"used_bytes", told->telemetry_bytes()},
                                               {"budget_bytes", told->telemetry_budget_bytes()}})}});

@@ -32,6 +32,24 @@ MetricFamily journal_disk_space(const FamilySource& source) {
                   "The journals' disk: the same one, unless journal_dir names another.");
 }
 
+MetricFamily archive_age(const FamilySource& source) {
+  MetricFamily family{
+      "sluice_archive_age_seconds",
+      "The age of the archive's newest exact point, or else of its first attempt. Only a node with an archive has it.",
+      kGauge,
+      {}};
+  if (const auto age = source.node.archive.unprotected)
+    add_sample(family, {}, std::chrono::duration<double>(*age).count());
+  return family;
+}
+
+MetricFamily archive_size(const FamilySource& source) {
+  MetricFamily family{
+      "sluice_archive_point_bytes", "The room that a restore of the newest exact point needs.", kGauge, {}};
+  if (const auto& point = source.node.archive.exact) add_sample(family, {}, static_cast<double>(point->size_bytes));
+  return family;
+}
+
 MetricFamily telemetry_space(const FamilySource& source) {
   MetricFamily family{
       "sluice_telemetry_bytes", "The disk space of logs, spans and metrics: used, and the budget.", kGauge, {}};
@@ -161,8 +179,8 @@ constexpr std::array kNodeMetrics{
 }  // namespace
 
 void list_node_families(Families& all) {
-  all.insert(all.end(), {build_info, disk_space, journal_disk_space, telemetry_space, cluster_nodes, cluster_groups,
-                         cluster_replicas, problems});
+  all.insert(all.end(), {build_info, disk_space, journal_disk_space, telemetry_space, archive_age, archive_size,
+                         cluster_nodes, cluster_groups, cluster_replicas, problems});
   for (const BalanceMetric& metric : kBalanceMetrics)
     all.emplace_back([&metric](const FamilySource& source) {
       MetricFamily family{metric.name, metric.help, kGauge, {}};

@@ -31,4 +31,11 @@ void NodeGate::describe_balance(const CallerPtr& caller, UniqueFunction<void(Tol
   });
 }
 
+void NodeGate::describe_archive(const CallerPtr& caller, UniqueFunction<void(ArchiveStatus)> done) {
+  Sieve sieve(context_, *caller);
+  if (sieve.check({Resource::cluster, Operation::describe}, kClusterName))
+    return sieve.refuse(std::move(done), ArchiveStatus());
+  services_.nodes().describe_archive(caller, std::move(done));
+}
+
 }  // namespace sluice::broker

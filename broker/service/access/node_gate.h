@@ -16,6 +16,7 @@ class NodeGate final : public NodeApi {
   bool has_stored_groups() const override { return services_.nodes().has_stored_groups(); }
   void describe_quorum(const CallerPtr& caller, UniqueFunction<void(Quorum)> done) override;
   void describe_balance(const CallerPtr& caller, UniqueFunction<void(ToldBalance)> done) override;
+  void describe_archive(const CallerPtr& caller, UniqueFunction<void(ArchiveStatus)> done) override;
 
  private:
   ServiceContext& context_;

@@ -24,6 +24,13 @@ void KnownLeader::withdraw(NodeId node) {
   if (claim && claim.mapped().term >= term_) withdrawn_ = {node, claim.mapped().term, false};
 }
 
+void KnownLeader::forget_before(Term term) {
+  if (believed_.term >= term) return;
+  believed_ = {};
+  configuration_ = {};
+  std::erase_if(claims_, [term](const auto& claim) { return claim.second.term < term; });
+}
+
 bool KnownLeader::counts(NodeId node, const LedGroup& led, NodeId self, const OwnReplica& own) const {
   if (own.leadership.leader == node && own.leadership.term == led.term) return true;
   // Every node has the controller's group, and all groups of a node that tells no configurations.

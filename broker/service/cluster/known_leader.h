@@ -22,6 +22,8 @@ class KnownLeader {
   void claim(NodeId node, LedGroup led);
   /// The node's report lacks the group now.
   void withdraw(NodeId node);
+  /// The group has begun again in this term, so its earlier configurations say nothing.
+  void forget_before(Term term);
   GroupLeadership decide(NodeId self, const OwnReplica& own, const std::set<NodeId>& down);
   /// The last claim that decide() has believed. Before the first one it has no replicas.
   const LedGroup& believed() const { return believed_; }

@@ -212,6 +212,8 @@ void Leaders::tell_views(RaftGroupId group, Known& known) {
     return;
   }
   const Replica* const replica = has_peers ? context_.shard->replica(group) : nullptr;
+  if (const GroupRow* const row = context_.view.group_row(group); row != nullptr && row->restart)
+    known.leader.forget_before(row->restart->term);
   const bool is_open = replica != nullptr && !replica->stopped();
   const GroupLeadership leadership = known.leader.decide(
       self, {known.own, is_open ? replica->log().configuration_index() : LogIndex()}, context_.view.down());

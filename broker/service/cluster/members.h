@@ -75,6 +75,8 @@ class Members final : public PeerService {
   void remove(NodeId node, const RowAttributes& author, Done done);
   /// Raises the level at once. Errors: those of finished_level() and of a table's write.
   void finish_upgrade(Done done);
+  /// Only for a member of a cluster.
+  OwnReplicas& own_replicas() { return *replicas_; }
   /// On the controller: gives an id to the node of this row. The answer's number is the id.
   void admit(const std::string& row, UniqueFunction<void(pb::Answer)> done);
 

@@ -59,7 +59,7 @@ void OwnReplicas::look_at(RaftGroupId group) {
   const NodeId self = context_.options.node;
   const GroupRow* const row = context_.view.group_row(group);
   Watched& watched = groups_[group];
-  if (row == nullptr || watched.busy) return;
+  if (row == nullptr || row->is_closed() || watched.busy) return;
   const bool named = row->names(self), exists = context_.shard->replica(group) != nullptr;
   const bool listed = std::ranges::binary_search(context_.view.replicas(group, self).all, self);
   if (named == exists && listed == exists && watched.stored == exists) return;
@@ -101,7 +101,7 @@ void OwnReplicas::take_answer(RaftGroupId group, const ReplicaMark& asked, const
     return;
   }
   const GroupRow* const row = context_.view.group_row(group);
-  if (told.listed() || row == nullptr || mark_of(group) != asked) return;
+  if (told.listed() || row == nullptr || row->is_closed() || mark_of(group) != asked) return;
   // The last entries of a replica that has left can fill the journal, and so keep newer rows from this node.
   const bool named = told.row_revision() > row->revision ? told.named() : row->names(context_.options.node);
   const LogIndex configuration(told.configuration());
@@ -119,7 +119,7 @@ void OwnReplicas::store(RaftGroupId group) {
                        }));
 }
 
-void OwnReplicas::remove(RaftGroupId group, const ReplicaMark& asked, LogIndex left_at) {
+void OwnReplicas::remove(RaftGroupId group, const ReplicaMark& asked, std::optional<LogIndex> left_at) {
   groups_[group].stored = false;
   seams_.store_replica(group, false, resume(group, [this, group, asked, left_at](const Result<void>& stored) {
                          if (!stored)

@@ -28,6 +28,10 @@ class OwnReplicas {
 
   /// Call this several times a second, between the shard's turns.
   void look();
+  /// Whether a question or a change is under way.
+  bool is_busy(RaftGroupId group) { return groups_[group].busy; }
+  /// Begins to put away a replica that the restart of its group has replaced.
+  void set_aside(RaftGroupId group) { remove(group, mark_of(group), std::nullopt); }
 
  private:
   /// An answer counts only while this is as it was at the question. Otherwise a leader may rely on the replica.
@@ -53,7 +57,7 @@ class OwnReplicas {
   template <class Make>
   void make(RaftGroupId group, const Make& on_disk);
   void store(RaftGroupId group);
-  void remove(RaftGroupId group, const ReplicaMark& asked, LogIndex left_at);
+  void remove(RaftGroupId group, const ReplicaMark& asked, std::optional<LogIndex> left_at);
   /// Marks the group as busy until the returned callback runs.
   template <class Then>
   auto resume(RaftGroupId group, Then then);

@@ -249,6 +249,8 @@ void ConsoleAnswers::describe_node(const NodeStatus& status, pb::NodeFigures& in
   into.set_uptime_ms(static_cast<std::uint64_t>(status.uptime.count()));
   into.set_shards(status.shards);
   into.set_telemetry_bytes(status.telemetry_bytes);
+  into.set_has_archive(status.has_archive);
+  if (status.archive_age_ms) into.set_archive_age_ms(*status.archive_age_ms);
   into.set_telemetry_budget_bytes(status.telemetry_budget_bytes);
   into.set_disk_total_bytes(status.disk ? status.disk->total_bytes : 0);
   into.set_disk_free_bytes(status.disk ? status.disk->free_bytes : 0);

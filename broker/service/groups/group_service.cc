@@ -186,7 +186,8 @@ void GroupService::arm_expiry() {
 /// Looks through the coordinators from this one on, a few records a step.
 void GroupService::expire(PartitionIndex from) {
   const auto at = coordinators_.lower_bound(from);
-  if (at == coordinators_.end() || context_.draining || context_.is_time_disputed()) return;
+  if (at == coordinators_.end() || context_.draining || context_.is_time_disputed() || context_.options.is_drill)
+    return;
   const PartitionIndex next = at->second->expire_some() ? at->first : at->first.next();
   context_.defer([this, alive = std::weak_ptr(alive_), next] {
     if (!alive.expired()) expire(next);

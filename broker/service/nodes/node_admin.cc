@@ -8,6 +8,7 @@
 
 #include "broker/core/cluster/levels.h"
 #include "broker/core/topics/coordinator_topics.h"
+#include "broker/service/archive/archive_service.h"
 #include "broker/service/balance/balancer.h"
 #include "broker/service/cluster/on_shard.h"
 #include "broker/service/nodes/quorum.h"
@@ -146,6 +147,10 @@ void NodeAdmin::describe_balance(const CallerPtr&, UniqueFunction<void(ToldBalan
           answer(report ? ToldBalance{std::nullopt, *std::move(report)} : ToldBalance{report.error()});
         });
       });
+}
+
+void NodeAdmin::describe_archive(const CallerPtr&, UniqueFunction<void(ArchiveStatus)> done) {
+  ask_archive_status(context_, std::move(done));
 }
 
 }  // namespace sluice::broker

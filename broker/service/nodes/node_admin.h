@@ -24,6 +24,7 @@ class NodeAdmin final : public NodeApi {
   bool has_stored_groups() const override { return has_stored_groups_; }
   void describe_quorum(const CallerPtr& caller, UniqueFunction<void(Quorum)> done) override;
   void describe_balance(const CallerPtr& caller, UniqueFunction<void(ToldBalance)> done) override;
+  void describe_archive(const CallerPtr& caller, UniqueFunction<void(ArchiveStatus)> done) override;
 
   /// The owner calls it every second, because a level may end by time.
   void apply_log_level();

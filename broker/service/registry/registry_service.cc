@@ -375,6 +375,7 @@ void RegistryService::take_routes(const TableChanges& changes) {
 
 void RegistryService::begin(Prober& prober) {
   nodes_changed(false);
+  if (context_.options.is_drill) return;
   prober_ = &prober;
   leases_.begin(now());
   advance_at(now());

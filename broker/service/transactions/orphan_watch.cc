@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "broker/core/cluster/recovery_row.pb.h"
 #include "broker/service/transactions/transaction_questions.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/log.h"
@@ -15,6 +16,11 @@ void OrphanWatch::sweep() {
   next_look_ = now + kLookEvery;
   const Sightings before = std::exchange(seen_, {});
   Sightings overdue;
+  // After a recovery, an open partition may have lost the row of its transaction.
+  pb::RecoveryRow recovery;
+  const bool follows_loss =
+      recovery.ParseFromString(context_.view.recovery_row()) &&
+      context_.cluster_time() - WallTime(recovery.opened_ms()) < context_.options.transactions.most_timeout;
   for (const auto& replica : context_.shard->replicas()) {
     if (!replica->ready()) continue;
     for (const auto& [id, partition] : replica->partitions()) {
@@ -23,7 +29,7 @@ void OrphanWatch::sweep() {
       const auto last = before.find(id);
       const bool same = last != before.end() && last->second.transaction.first_offset == open->first_offset;
       const Seen& seen = seen_[id] = {replica->group(), *open, same ? last->second.since : now};
-      if (now - seen.since > context_.options.transactions.most_timeout) overdue[id] = seen;
+      if ((same && follows_loss) || now - seen.since > context_.options.transactions.most_timeout) overdue[id] = seen;
     }
   }
   if (!overdue.empty()) ask_about(std::move(overdue));

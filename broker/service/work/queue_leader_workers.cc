@@ -35,6 +35,7 @@ std::optional<Offset> QueueLeader::next_ready(bool due) const {
 
 std::uint64_t QueueLeader::offered() const {
   if (replica() == nullptr || state().rules.paused || shard_.context.draining) return 0;
+  if (shard_.context.options.is_drill && state().name.find(".webhook.") != std::string::npos) return 0;
   const JobIndex& index = board_.index();
   const std::uint64_t ready = (next_ready(false) ? index.fresh_jobs : 0) + (next_ready(true) ? index.due_jobs : 0);
   return ready == 0 ? 0 : std::min(ready, state().rules.running - index.count(JobState::running));

@@ -192,9 +192,13 @@ int finish(const Session& session, const RestoreOptions& given, const Backup& ba
   const bool all = whole == states.size();
   if (!all) {
     const std::string then = fmt::format("`sluice restore {} --skip-existing`", path_text(given.directory));
-    (void)session.complain(fmt::format("{} of {} restored{}{}", whole, count_of(states.size(), "topic"),
-                                       unfinished.empty() ? "" : "; not whole: ", names_text(unfinished)),
-                           unfinished.empty() ? then : delete_command(unfinished) + ", then " + then);
+    (void)session.complain(
+        fmt::format("{} of {} restored{}{}", whole, count_of(states.size(), "topic"),
+                    unfinished.empty() ? "" : "; not whole: ", names_text(unfinished)),
+        unfinished.empty()
+            ? then
+            : delete_command(unfinished) + ", then " + then +
+                  ". If programs have written to them, first stop these, and save their records with `sluice backup`");
   }
   const int status = all ? kDone : interrupted ? kInterrupted : kFailed;
   if (given.output == "json") {

@@ -9,18 +9,15 @@
 #include <string>
 #include <string_view>
 
+#include "protocol/platform/moment.h"
+
 namespace sluice::cli {
 
-/// Returns ms since 1970 UTC. It accepts `2026-11-24T12:00:00Z`, `2026-11-24T12:00:00.25+01:00`, `2026-11-24T12:00`,
-/// `2026-11-24` (the start of that day), `1764000000000` (ms), and times relative to `now_ms`: `-5m`, `-1h30m`, `-2d`,
-/// `now`. A date or time without a zone is in the machine's own (TZ, /etc/localtime). Errors: invalid_argument.
+/// As parse_moment_ms(). Errors: invalid_argument.
 Result<std::int64_t> parse_moment(std::string_view text, std::int64_t now_ms);
 
 /// Returns `90s`, `1h30m` or `250ms` as ms. Errors: invalid_argument.
 Result<std::int64_t> parse_duration(std::string_view text);
-
-/// `2026-11-24T13:00:00.250+01:00`, in the machine's own time zone; with `Z` if that is UTC.
-std::string moment_text(std::int64_t ms);
 
 /// The position where reading begins: `start`, `end`, an offset, `-N` (N records before the end), `@TIME`, or a date.
 struct From {

@@ -68,10 +68,13 @@ int show_cluster(Session& session, const ClusterOptions& given) {
   const auto client = connect_as_operator(session);
   if (!client) return kFailed;
   ClusterReport last;
+  bool was_recovering = false;
   const auto began = std::chrono::steady_clock::now();
   const auto is_too_old = [&] { return given.balanced && !last.balance && last.balance_error.empty(); };
   const auto reached = [&](const ClusterReport& status) {
     last = status;
+    was_recovering |= status.recovery.closed_groups > 0;
+    if (status.recovery.needs_operator) return true;
     if (!given.wait) return std::chrono::steady_clock::now() - began >= patience_with(status);
     const bool is_balanced = status.balance && status.balance->balanced;
     return is_too_old() || (status.whole && (is_balanced || !given.balanced));
@@ -84,6 +87,8 @@ int show_cluster(Session& session, const ClusterOptions& given) {
   if (is_too_old())
     return session.complain("this broker is too old to move replicas", "upgrade it, or leave out --balanced");
   name_damaged_topics(session, *client, last);
+  if (given.output != "json" && (was_recovering || !last.recovery.text.empty()))
+    for (const std::string& result : last.recovery.results) session.note(visible(result));
   const int printed =
       session.print(given.output == "json" ? cluster_json(last) : cluster_table(last, session.terminal.colour_out));
   if (printed != kDone || last.whole) return printed;
@@ -250,6 +255,7 @@ Command cluster_verbs(Session& session) {
                      cluster_moves_verb(session),
                      cluster_balance_verb(session),
                      std::move(upgrade),
+                     cluster_recover_verb(session),
                      cluster_defaults_verb(session)};
   family.foreign = {{"info", "`sluice cluster status` shows the nodes, and `sluice status` tells how one of them is"}};
   family.examples = {{"sluice cluster status", "the nodes and their copies"}};

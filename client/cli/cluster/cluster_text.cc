@@ -1,6 +1,7 @@
 #include "client/cli/cluster/cluster_text.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -97,11 +98,21 @@ bool is_spread(const ClusterReport& status) {
 std::string safety_of(const ClusterReport& status) {
   std::string text;
   for (const ClusterFault& fault : status.faults) text += visible(fault.text) + " ";
+  if (status.recovery.closed_groups > 0) return text + visible(status.recovery.text);
+  if (!status.recovery.text.empty()) text += visible(status.recovery.text) + " ";
+  std::vector<std::int32_t> missed;
+  for (const ClusterMember& member : status.members)
+    if (member.state == "down" || (member.state == "leaving" && member.replicas_in_sync == 0))
+      missed.push_back(member.id);
+  const std::string cure = status.groups_without_leader < status.groups
+                               ? fmt::format("run `sluice cluster recover --lost {}`", fmt::join(missed, ","))
+                               : "stop this one, and run `sluiced recover`";
   if (status.groups_without_leader > 0)
     return text + fmt::format(
                       "This node knows no leader for {} of {} groups. Their partitions are not served, unless other "
-                      "nodes know one.",
-                      status.groups_without_leader, status.groups);
+                      "nodes know one.{}",
+                      status.groups_without_leader, status.groups,
+                      missed.empty() ? "" : " If the missing nodes are gone for good, " + cure + ".");
   text += unwell_members_text(status);
   if (!status.faults.empty()) return text + "Stop no other node until that is over.";
   if (status.groups_without_failover == 0)
@@ -158,6 +169,11 @@ std::string cluster_json(const ClusterReport& status) {
                     {"bytes_to_go", nullptr},
                     {"nodes", ordered_json::array()},
                     {"faults", ordered_json::array()}};
+  if (const ClusterRecovery& recovery = status.recovery; !recovery.text.empty() || !recovery.results.empty())
+    json["recovery"] = {{"closed_groups", recovery.closed_groups},
+                        {"text", recovery.text},
+                        {"needs_operator", recovery.needs_operator},
+                        {"results", recovery.results}};
   if (!status.zones_text.empty()) json["groups_without_zone_failover"] = status.groups_without_zone_failover;
   if (status.balance) {
     json["balanced"] = status.balance->balanced;

@@ -10,6 +10,7 @@
 
 #include "client/cli/base/problem_report.h"
 #include "client/cli/base/topic_facts.h"
+#include "client/cli/cluster/archive_text.h"
 #include "client/cli/cluster/cluster_text.h"
 #include "client/cli/gateway/registered_sets.h"
 #include "client/cli/mesh/mesh_status.h"
@@ -35,6 +36,7 @@ struct ToldStatus {
   std::vector<RegisteredSet> gateways = {};
   std::uint64_t telemetry_bytes = 0, telemetry_budget_bytes = 0;
   ClusterReport nodes = {};
+  ArchiveReport archive = {};
   std::optional<MeshSummary> mesh = {};
   std::map<std::string, RolloutState> rollouts = {};  ///< by service
 };
@@ -140,6 +142,7 @@ std::string as_text(const ToldStatus& told) {
                0, kReportColumns);
   text += fmt::format(", up for {}\n", uptime_text(told.status->uptime)) + broker_facts(*told.status);
   if (is_spread(told.nodes)) text += fmt::format("balance      {}\n", progress_of(told.nodes));
+  if (!told.archive.url.empty()) text += fmt::format("archive      {}\n", archive_line(told.archive));
   if (told.telemetry_budget_bytes != 0)
     text += fmt::format("telemetry    {} of {} used\n", size_text(told.telemetry_bytes),
                         size_text(told.telemetry_budget_bytes));
@@ -190,6 +193,7 @@ ordered_json as_json(const ToldStatus& told) {
   if (status.journal)
     json["journal"] = {{"used_bytes", status.journal->used_bytes}, {"capacity_bytes", status.journal->capacity_bytes}};
   json["memory"] = {{"used_bytes", status.memory_bytes}, {"budget_bytes", status.memory_budget_bytes}};
+  if (!told.archive.url.empty()) json["archive"] = archive_json(told.archive);
   if (told.telemetry_budget_bytes != 0)
     json["telemetry"] = {{"used_bytes", told.telemetry_bytes}, {"budget_bytes", told.telemetry_budget_bytes}};
   if (is_spread(told.nodes)) {
@@ -259,6 +263,7 @@ int status(Session& session, const StatusOptions& given) {
     told.status = std::move(answer->status);
     told.telemetry_bytes = answer->telemetry_bytes;
     told.telemetry_budget_bytes = answer->telemetry_budget_bytes;
+    if (auto archive = client->admin().archive_report(session.timeout()).get()) told.archive = std::move(*archive);
     if (told.cluster.nodes.size() > 1)
       if (auto nodes = client->admin().cluster_report(session.timeout()).get()) told.nodes = std::move(*nodes);
     const auto routes = client->admin().routes(std::min(session.timeout(), std::chrono::milliseconds(2'000)));

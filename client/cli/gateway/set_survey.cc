@@ -4,6 +4,7 @@
 #include <sluice/discovery.h>
 
 #include <algorithm>
+#include <set>
 
 namespace sluice::cli {
 namespace {
@@ -28,7 +29,13 @@ Result<void> read_gateways(const GatewaySet& set, SetSurvey& into) {
       figures->state = kSilentGateway;
     into.gateways[id] = std::move(*figures);
   }
-  for (const Instance& instance : catalog ? catalog->instances : std::vector<Instance>()) {
+  const std::vector<Instance> instances = catalog ? catalog->instances : std::vector<Instance>();
+  std::set<std::string> up;
+  for (const Instance& instance : instances)
+    if (instance.state == InstanceState::up) up.insert(instance.id);
+  for (const Instance& instance : instances) {
+    // A gateway that has come back through another host leaves its old instance behind for a while.
+    if (instance.state != InstanceState::up && up.contains(instance.id)) continue;
     const bool is_new = instance.changed_ms >= into.now_ms - kGatewaySilentAfterMs;
     const gateway::Figures unheard{.version = instance.version,
                                    .state = std::string(is_new ? state_name(instance.state) : kSilentGateway)};

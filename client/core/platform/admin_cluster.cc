@@ -45,7 +45,32 @@ Result<ClusterReport> cluster_report_of(const native::pb::ClusterStatusReply& to
   report.paused = told.paused();
   if (told.has_balance()) report.balance = cluster_balance_of(told.balance());
   report.balance_error = told.balance_error();
+  report.recovery = {told.recovery().closed_groups(), told.recovery().text(), told.recovery().needs_operator()};
+  for (const std::string& result : told.recovery().results()) report.recovery.results.push_back(result);
   return report;
+}
+
+Result<ArchiveReport> archive_report_of(const native::pb::ClusterStatusReply& reply) {
+  const native::pb::ClusterArchive& told = reply.archive();
+  const auto point_of = [](const native::pb::ClusterArchive::Point& one) {
+    return one.id().empty()
+               ? std::nullopt
+               : std::optional(ArchivePoint{one.id(), one.round(), one.time_ms(), one.age_ms(), one.size_bytes()});
+  };
+  ArchiveReport report{
+      told.url(),         told.series(),   told.every_ms(),     point_of(told.exact()), point_of(told.mixed()),
+      told.behind(),      told.obstacle(), told.failed_round(), told.uploading(),       told.uploaded_bytes(),
+      told.upload_bytes()};
+  for (const std::string& point : told.broken_points()) report.broken_points.push_back(point);
+  for (const std::string& series : told.other_series()) report.other_series.push_back(series);
+  return report;
+}
+
+Result<std::vector<RestartedGroup>> restarts_of(const ClusterChanged& told) {
+  std::vector<RestartedGroup> groups;
+  for (const auto& one : told.restarts())
+    groups.push_back({one.group(), one.source(), one.node(), one.last_ms(), one.topics()});
+  return groups;
 }
 
 /// Every change may be made twice.
@@ -57,9 +82,10 @@ Pending<T> change_cluster(Admin::Impl* admin, ChangeCluster::What what, std::int
   question->set_what(what);
   question->set_node(node);
   question->set_invitation(std::move(invitation));
-  return admin->ask<T, ClusterChanged>(
-      native::FrameKind::change_cluster, question, true, timeout, convert,
-      what >= ChangeCluster::PAUSE_BALANCE ? native::kFeatureBalance : native::kFeatureCluster);
+  return admin->ask<T, ClusterChanged>(native::FrameKind::change_cluster, question, true, timeout, convert,
+                                       what >= ChangeCluster::ARCHIVE_NOW     ? native::kFeatureArchive
+                                       : what >= ChangeCluster::PAUSE_BALANCE ? native::kFeatureBalance
+                                                                              : native::kFeatureCluster);
 }
 
 Result<void> without_result(const ClusterChanged&) { return {}; }
@@ -107,6 +133,32 @@ Pending<void> Admin::finish_upgrade(Timeout timeout) const {
 Pending<void> Admin::pause_balance(bool pause, Timeout timeout) const {
   return change_cluster<void>(impl_.get(), pause ? ChangeCluster::PAUSE_BALANCE : ChangeCluster::RESUME_BALANCE, 0, {},
                               timeout, without_result);
+}
+
+Pending<std::vector<RestartedGroup>> Admin::recover(const RecoverOptions& options, Timeout timeout) const {
+  if (!impl_) return kNoClusterAdmin;
+  auto question = std::make_shared<ChangeCluster>();
+  question->set_what(ChangeCluster::RECOVER);
+  *question->mutable_lost_nodes() = options.lost_nodes;
+  *question->mutable_accepted_groups() = options.accepted_groups;
+  *question->mutable_shown_groups() = options.shown_groups;
+  question->set_dry_run(options.dry_run);
+  return impl_->ask<std::vector<RestartedGroup>, ClusterChanged>(native::FrameKind::change_cluster, question, true,
+                                                                 timeout, restarts_of, native::kFeatureArchive);
+}
+
+Pending<ArchiveReport> Admin::archive_report(Timeout timeout) const {
+  if (!impl_) return kNoClusterAdmin;
+  auto question = std::make_shared<native::pb::ClusterStatus>();
+  question->set_with_archive(true);
+  return impl_->ask<ArchiveReport, native::pb::ClusterStatusReply>(native::FrameKind::cluster_status, question, true,
+                                                                   timeout, archive_report_of, native::kFeatureArchive);
+}
+
+Pending<std::uint64_t> Admin::archive_now(bool in_new_series, Timeout timeout) const {
+  return change_cluster<std::uint64_t>(
+      impl_.get(), in_new_series ? ChangeCluster::ARCHIVE_ANEW : ChangeCluster::ARCHIVE_NOW, 0, {}, timeout,
+      [](const ClusterChanged& told) { return Result<std::uint64_t>(told.round()); });
 }
 
 }  // namespace sluice

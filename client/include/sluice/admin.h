@@ -426,6 +426,16 @@ class Admin {
   /// Stops the cluster from evening out its disks and leaders. `pause` false ends that. Moves that have begun, repairs
   /// and removals go on. Errors: unsupported, invalid_argument (a single node, or an unfinished upgrade).
   Pending<void> pause_balance(bool pause = true, Timeout timeout = {}) const;
+  /// Removes lost nodes, and restarts the Raft groups that have lost their majority. It first waits until the nodes have been down
+  /// for 10 seconds. cluster_report() shows the progress. Errors: unsupported, not_found, invalid_argument (a named node
+  /// answers, another one does not, or a group has no copy).
+  Pending<std::vector<sluice_cluster::RestartedGroup>> recover(const sluice_cluster::RecoverOptions& options,
+                                                               Timeout timeout = {}) const;
+  /// Errors: unsupported (the node is of an earlier release).
+  Pending<sluice_cluster::ArchiveReport> archive_report(Timeout timeout = {}) const;
+  /// Asks for a point of the archive, and returns a round. An exact point of that round or a later one has all earlier writes.
+  /// Errors: unsupported, invalid_argument (there is no archive).
+  Pending<std::uint64_t> archive_now(bool in_new_series = false, Timeout timeout = {}) const;
   /// Returns the cluster's defaults for the settings of topics. `default_value` is the built-in one. This call and the
   /// next three fail with `unsupported` if the node is of an earlier release.
   Pending<std::vector<SettingInfo>> topic_defaults(Timeout timeout = {}) const;

@@ -5,7 +5,13 @@
 #include <sluice/cluster_types.h>
 
 namespace sluice {
+using sluice_cluster::ArchivePoint;
+using sluice_cluster::ArchiveReport;
 using sluice_cluster::ClusterBalance, sluice_cluster::ClusterFault, sluice_cluster::ClusterReport;
 using sluice_cluster::ClusterMember, sluice_cluster::ClusterStatus;
+using sluice_cluster::ClusterRecovery;
 using sluice_cluster::NodeLogLevel;
+using sluice_cluster::RecoverOptions;
+using sluice_cluster::RestartedGroup;
+
 }  // namespace sluice

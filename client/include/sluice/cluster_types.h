@@ -66,6 +66,15 @@ struct ClusterBalance {
   std::string text = {};  ///< how far the moves are, for people
 };
 
+/// The restart of Raft groups after Admin::recover(), or after a restore on several nodes.
+struct ClusterRecovery {
+  std::uint32_t closed_groups = 0;  ///< these are not served yet
+  std::string text = {};            ///< how far it is, in whole sentences; empty: none is under way
+  bool needs_operator = false;
+  std::vector<std::string> results =
+      {};  ///< a sentence for each thing that was mended or given up; they need Alter on the cluster
+};
+
 /// The status, the reasons why members are not in sync, and the moves.
 struct ClusterReport : ClusterStatus {
   std::vector<ClusterFault> faults = {};
@@ -74,6 +83,7 @@ struct ClusterReport : ClusterStatus {
   bool paused = false;                             ///< see Admin::pause_balance()
   std::optional<ClusterBalance> balance = {};      ///< nullopt = unknown
   std::string balance_error = {};  ///< why it is unknown; empty = the node is of a release that moves no replicas
+  ClusterRecovery recovery = {};
 };
 
 /// The log level of a member.
@@ -81,6 +91,45 @@ struct NodeLogLevel {
   std::int32_t node = 0;
   std::string level = {};     ///< empty = the node's setting `log_level` applies
   std::int64_t until_ms = 0;  ///< the wall time at which the level ends; 0 = it has no end
+};
+
+struct RecoverOptions {
+  std::vector<std::int32_t> lost_nodes = {};
+  std::vector<std::uint32_t> accepted_groups = {};  ///< their records without a sound copy are given up
+  std::vector<std::uint32_t> shown_groups = {};  ///< those of the dry run; the call fails if others would begin again
+  bool dry_run = false;
+};
+
+/// A Raft group that has lost its majority, and where it begins again.
+struct RestartedGroup {
+  std::uint32_t group = 0;
+  std::string source = {};  ///< `replica`, `archive` or `empty`
+  std::int32_t node = 0;
+  std::int64_t last_ms = 0;  ///< the time of the source's last known entry; 0: unknown
+  std::string topics = {};   ///< the first ones with partitions in the group, as text
+};
+
+/// A state of the whole cluster that `sluiced recover --archive` can restore.
+struct ArchivePoint {
+  std::string id = {};
+  std::uint64_t round = 0;
+  std::int64_t time_ms = 0, age_ms = 0;
+  std::uint64_t size_bytes = 0;  ///< that a restore writes
+};
+
+struct ArchiveReport {
+  std::string url = {};  ///< empty: the node has no archive
+  std::string series = {};
+  std::int64_t every_ms = 0;
+  std::optional<ArchivePoint> exact = {};  ///< the newest point that has all groups at one instant
+  std::optional<ArchivePoint> mixed = {};  ///< a newer point whose groups are of different times
+  bool behind = false;                     ///< there was no exact point for three intervals
+  std::string obstacle = {};               ///< why the last round gave no exact point
+  std::uint64_t failed_round = 0;          ///< the attempts for this result of Admin::archive_now() have failed
+  bool uploading = false;
+  std::uint64_t uploaded_bytes = 0, upload_bytes = 0;
+  std::vector<std::string> broken_points = {};  ///< the newest ones that lack objects
+  std::vector<std::string> other_series = {};   ///< of earlier or other clusters
 };
 
 }  // namespace sluice_cluster

@@ -8,6 +8,10 @@ static constexpr int kWithBalanceFieldNumber = 1;
 void clear_with_balance() { proto::clear(with_balance_); }
 bool with_balance() const { return with_balance_; }
 void set_with_balance(bool value) { with_balance_ = value; }
+static constexpr int kWithArchiveFieldNumber = 2;
+void clear_with_archive() { proto::clear(with_archive_); }
+bool with_archive() const { return with_archive_; }
+void set_with_archive(bool value) { with_archive_ = value; }
 void Clear() override;
 std::size_t ByteSizeLong() const override;
 std::uint8_t* SerializeWithCachedSizesToArray(std::uint8_t* at) const override;
@@ -15,6 +19,166 @@ std::uint8_t* SerializeWithCachedSizesToArray(std::uint8_t* at) const override;
 bool read_field(std::uint32_t tag, proto::Input& in) override;
  private:
 bool with_balance_{};
+bool with_archive_{};
+};
+class ClusterArchive final : public ProtoMessage {
+ public:
+class Point final : public ProtoMessage {
+ public:
+static constexpr int kIdFieldNumber = 1;
+void clear_id() { proto::clear(id_); }
+const std::string& id() const { return id_; }
+std::string* mutable_id() { return &id_; }
+template <class... Value> void set_id(Value&&... value) { proto::assign(id_, std::forward<Value>(value)...); }
+static constexpr int kRoundFieldNumber = 2;
+void clear_round() { proto::clear(round_); }
+std::uint64_t round() const { return round_; }
+void set_round(std::uint64_t value) { round_ = value; }
+static constexpr int kTimeMsFieldNumber = 3;
+void clear_time_ms() { proto::clear(time_ms_); }
+std::int64_t time_ms() const { return time_ms_; }
+void set_time_ms(std::int64_t value) { time_ms_ = value; }
+static constexpr int kAgeMsFieldNumber = 4;
+void clear_age_ms() { proto::clear(age_ms_); }
+std::int64_t age_ms() const { return age_ms_; }
+void set_age_ms(std::int64_t value) { age_ms_ = value; }
+static constexpr int kSizeBytesFieldNumber = 5;
+void clear_size_bytes() { proto::clear(size_bytes_); }
+std::uint64_t size_bytes() const { return size_bytes_; }
+void set_size_bytes(std::uint64_t value) { size_bytes_ = value; }
+void Clear() override;
+std::size_t ByteSizeLong() const override;
+std::uint8_t* SerializeWithCachedSizesToArray(std::uint8_t* at) const override;
+ protected:
+bool read_field(std::uint32_t tag, proto::Input& in) override;
+ private:
+std::string id_{};
+std::uint64_t round_{};
+std::int64_t time_ms_{};
+std::int64_t age_ms_{};
+std::uint64_t size_bytes_{};
+};
+static constexpr int kUrlFieldNumber = 1;
+void clear_url() { proto::clear(url_); }
+const std::string& url() const { return url_; }
+std::string* mutable_url() { return &url_; }
+template <class... Value> void set_url(Value&&... value) { proto::assign(url_, std::forward<Value>(value)...); }
+static constexpr int kSeriesFieldNumber = 2;
+void clear_series() { proto::clear(series_); }
+const std::string& series() const { return series_; }
+std::string* mutable_series() { return &series_; }
+template <class... Value> void set_series(Value&&... value) { proto::assign(series_, std::forward<Value>(value)...); }
+static constexpr int kEveryMsFieldNumber = 3;
+void clear_every_ms() { proto::clear(every_ms_); }
+std::int64_t every_ms() const { return every_ms_; }
+void set_every_ms(std::int64_t value) { every_ms_ = value; }
+static constexpr int kExactFieldNumber = 4;
+void clear_exact() { proto::clear(exact_); }
+bool has_exact() const { return exact_.has(); }
+const Point& exact() const { return *exact_; }
+Point* mutable_exact() { return exact_.make(); }
+static constexpr int kMixedFieldNumber = 5;
+void clear_mixed() { proto::clear(mixed_); }
+bool has_mixed() const { return mixed_.has(); }
+const Point& mixed() const { return *mixed_; }
+Point* mutable_mixed() { return mixed_.make(); }
+static constexpr int kBehindFieldNumber = 6;
+void clear_behind() { proto::clear(behind_); }
+bool behind() const { return behind_; }
+void set_behind(bool value) { behind_ = value; }
+static constexpr int kObstacleFieldNumber = 7;
+void clear_obstacle() { proto::clear(obstacle_); }
+const std::string& obstacle() const { return obstacle_; }
+std::string* mutable_obstacle() { return &obstacle_; }
+template <class... Value> void set_obstacle(Value&&... value) { proto::assign(obstacle_, std::forward<Value>(value)...); }
+static constexpr int kFailedRoundFieldNumber = 8;
+void clear_failed_round() { proto::clear(failed_round_); }
+std::uint64_t failed_round() const { return failed_round_; }
+void set_failed_round(std::uint64_t value) { failed_round_ = value; }
+static constexpr int kUploadingFieldNumber = 9;
+void clear_uploading() { proto::clear(uploading_); }
+bool uploading() const { return uploading_; }
+void set_uploading(bool value) { uploading_ = value; }
+static constexpr int kUploadedBytesFieldNumber = 10;
+void clear_uploaded_bytes() { proto::clear(uploaded_bytes_); }
+std::uint64_t uploaded_bytes() const { return uploaded_bytes_; }
+void set_uploaded_bytes(std::uint64_t value) { uploaded_bytes_ = value; }
+static constexpr int kUploadBytesFieldNumber = 11;
+void clear_upload_bytes() { proto::clear(upload_bytes_); }
+std::uint64_t upload_bytes() const { return upload_bytes_; }
+void set_upload_bytes(std::uint64_t value) { upload_bytes_ = value; }
+static constexpr int kBrokenPointsFieldNumber = 12;
+void clear_broken_points() { proto::clear(broken_points_); }
+int broken_points_size() const { return static_cast<int>(broken_points_.size()); }
+const proto::Repeated<std::string>& broken_points() const { return broken_points_; }
+proto::Repeated<std::string>* mutable_broken_points() { return &broken_points_; }
+const std::string& broken_points(int index) const { return broken_points_[index]; }
+std::string* mutable_broken_points(int index) { return &broken_points_[index]; }
+std::string* add_broken_points() { return broken_points_.Add(); }
+template <class... Value> void add_broken_points(Value&&... value) { proto::assign(*broken_points_.Add(), std::forward<Value>(value)...); }
+static constexpr int kOtherSeriesFieldNumber = 13;
+void clear_other_series() { proto::clear(other_series_); }
+int other_series_size() const { return static_cast<int>(other_series_.size()); }
+const proto::Repeated<std::string>& other_series() const { return other_series_; }
+proto::Repeated<std::string>* mutable_other_series() { return &other_series_; }
+const std::string& other_series(int index) const { return other_series_[index]; }
+std::string* mutable_other_series(int index) { return &other_series_[index]; }
+std::string* add_other_series() { return other_series_.Add(); }
+template <class... Value> void add_other_series(Value&&... value) { proto::assign(*other_series_.Add(), std::forward<Value>(value)...); }
+void Clear() override;
+std::size_t ByteSizeLong() const override;
+std::uint8_t* SerializeWithCachedSizesToArray(std::uint8_t* at) const override;
+ protected:
+bool read_field(std::uint32_t tag, proto::Input& in) override;
+ private:
+std::string url_{};
+std::string series_{};
+std::int64_t every_ms_{};
+proto::Nested<Point> exact_{};
+proto::Nested<Point> mixed_{};
+bool behind_{};
+std::string obstacle_{};
+std::uint64_t failed_round_{};
+bool uploading_{};
+std::uint64_t uploaded_bytes_{};
+std::uint64_t upload_bytes_{};
+proto::Repeated<std::string> broken_points_{};
+proto::Repeated<std::string> other_series_{};
+};
+class ClusterRecovery final : public ProtoMessage {
+ public:
+static constexpr int kClosedGroupsFieldNumber = 1;
+void clear_closed_groups() { proto::clear(closed_groups_); }
+std::uint32_t closed_groups() const { return closed_groups_; }
+void set_closed_groups(std::uint32_t value) { closed_groups_ = value; }
+static constexpr int kTextFieldNumber = 2;
+void clear_text() { proto::clear(text_); }
+const std::string& text() const { return text_; }
+std::string* mutable_text() { return &text_; }
+template <class... Value> void set_text(Value&&... value) { proto::assign(text_, std::forward<Value>(value)...); }
+static constexpr int kNeedsOperatorFieldNumber = 3;
+void clear_needs_operator() { proto::clear(needs_operator_); }
+bool needs_operator() const { return needs_operator_; }
+void set_needs_operator(bool value) { needs_operator_ = value; }
+static constexpr int kResultsFieldNumber = 4;
+void clear_results() { proto::clear(results_); }
+int results_size() const { return static_cast<int>(results_.size()); }
+const proto::Repeated<std::string>& results() const { return results_; }
+proto::Repeated<std::string>* mutable_results() { return &results_; }
+const std::string& results(int index) const { return results_[index]; }
+std::string* mutable_results(int index) { return &results_[index]; }
+std::string* add_results() { return results_.Add(); }
+template <class... Value> void add_results(Value&&... value) { proto::assign(*results_.Add(), std::forward<Value>(value)...); }
+void Clear() override;
+std::size_t ByteSizeLong() const override;
+std::uint8_t* SerializeWithCachedSizesToArray(std::uint8_t* at) const override;
+ protected:
+bool read_field(std::uint32_t tag, proto::Input& in) override;
+ private:
+std::uint32_t closed_groups_{};
+std::string text_{};
+bool needs_operator_{};
+proto::Repeated<std::string> results_{};
 };
 class ClusterBalance final : public ProtoMessage {
  public:
@@ -318,6 +482,16 @@ void clear_balance_error() { proto::clear(balance_error_); }
 const std::string& balance_error() const { return balance_error_; }
 std::string* mutable_balance_error() { return &balance_error_; }
 template <class... Value> void set_balance_error(Value&&... value) { proto::assign(balance_error_, std::forward<Value>(value)...); }
+static constexpr int kArchiveFieldNumber = 14;
+void clear_archive() { proto::clear(archive_); }
+bool has_archive() const { return archive_.has(); }
+const ClusterArchive& archive() const { return *archive_; }
+ClusterArchive* mutable_archive() { return archive_.make(); }
+static constexpr int kRecoveryFieldNumber = 15;
+void clear_recovery() { proto::clear(recovery_); }
+bool has_recovery() const { return recovery_.has(); }
+const ClusterRecovery& recovery() const { return *recovery_; }
+ClusterRecovery* mutable_recovery() { return recovery_.make(); }
 void Clear() override;
 std::size_t ByteSizeLong() const override;
 std::uint8_t* SerializeWithCachedSizesToArray(std::uint8_t* at) const override;
@@ -337,10 +511,12 @@ std::string zones_text_{};
 bool paused_{};
 proto::Nested<ClusterBalance> balance_{};
 std::string balance_error_{};
+proto::Nested<ClusterArchive> archive_{};
+proto::Nested<ClusterRecovery> recovery_{};
 };
 class ChangeCluster final : public ProtoMessage {
  public:
-enum What : int { WHAT_UNSPECIFIED = 0, INVITE = 1, JOIN = 2, DRAIN = 3, UNDRAIN = 4, REMOVE = 5, FINISH_UPGRADE = 6, PAUSE_BALANCE = 7, RESUME_BALANCE = 8 };
+enum What : int { WHAT_UNSPECIFIED = 0, INVITE = 1, JOIN = 2, DRAIN = 3, UNDRAIN = 4, REMOVE = 5, FINISH_UPGRADE = 6, PAUSE_BALANCE = 7, RESUME_BALANCE = 8, ARCHIVE_NOW = 9, ARCHIVE_ANEW = 10, RECOVER = 11 };
 static constexpr int kWhatFieldNumber = 1;
 void clear_what() { proto::clear(what_); }
 What what() const { return what_; }
@@ -354,6 +530,31 @@ void clear_invitation() { proto::clear(invitation_); }
 const std::string& invitation() const { return invitation_; }
 std::string* mutable_invitation() { return &invitation_; }
 template <class... Value> void set_invitation(Value&&... value) { proto::assign(invitation_, std::forward<Value>(value)...); }
+static constexpr int kLostNodesFieldNumber = 4;
+void clear_lost_nodes() { proto::clear(lost_nodes_); }
+int lost_nodes_size() const { return static_cast<int>(lost_nodes_.size()); }
+const std::vector<std::int32_t>& lost_nodes() const { return lost_nodes_; }
+std::vector<std::int32_t>* mutable_lost_nodes() { return &lost_nodes_; }
+std::int32_t lost_nodes(int index) const { return lost_nodes_[static_cast<std::size_t>(index)]; }
+void add_lost_nodes(std::int32_t value) { lost_nodes_.push_back(value); }
+static constexpr int kAcceptedGroupsFieldNumber = 5;
+void clear_accepted_groups() { proto::clear(accepted_groups_); }
+int accepted_groups_size() const { return static_cast<int>(accepted_groups_.size()); }
+const std::vector<std::uint32_t>& accepted_groups() const { return accepted_groups_; }
+std::vector<std::uint32_t>* mutable_accepted_groups() { return &accepted_groups_; }
+std::uint32_t accepted_groups(int index) const { return accepted_groups_[static_cast<std::size_t>(index)]; }
+void add_accepted_groups(std::uint32_t value) { accepted_groups_.push_back(value); }
+static constexpr int kShownGroupsFieldNumber = 6;
+void clear_shown_groups() { proto::clear(shown_groups_); }
+int shown_groups_size() const { return static_cast<int>(shown_groups_.size()); }
+const std::vector<std::uint32_t>& shown_groups() const { return shown_groups_; }
+std::vector<std::uint32_t>* mutable_shown_groups() { return &shown_groups_; }
+std::uint32_t shown_groups(int index) const { return shown_groups_[static_cast<std::size_t>(index)]; }
+void add_shown_groups(std::uint32_t value) { shown_groups_.push_back(value); }
+static constexpr int kDryRunFieldNumber = 7;
+void clear_dry_run() { proto::clear(dry_run_); }
+bool dry_run() const { return dry_run_; }
+void set_dry_run(bool value) { dry_run_ = value; }
 void Clear() override;
 std::size_t ByteSizeLong() const override;
 std::uint8_t* SerializeWithCachedSizesToArray(std::uint8_t* at) const override;
@@ -363,9 +564,49 @@ bool read_field(std::uint32_t tag, proto::Input& in) override;
 What what_{};
 std::int32_t node_{};
 std::string invitation_{};
+std::vector<std::int32_t> lost_nodes_{};
+std::vector<std::uint32_t> accepted_groups_{};
+std::vector<std::uint32_t> shown_groups_{};
+bool dry_run_{};
 };
 class ClusterChanged final : public ProtoMessage {
  public:
+class Restart final : public ProtoMessage {
+ public:
+static constexpr int kGroupFieldNumber = 1;
+void clear_group() { proto::clear(group_); }
+std::uint32_t group() const { return group_; }
+void set_group(std::uint32_t value) { group_ = value; }
+static constexpr int kSourceFieldNumber = 2;
+void clear_source() { proto::clear(source_); }
+const std::string& source() const { return source_; }
+std::string* mutable_source() { return &source_; }
+template <class... Value> void set_source(Value&&... value) { proto::assign(source_, std::forward<Value>(value)...); }
+static constexpr int kNodeFieldNumber = 3;
+void clear_node() { proto::clear(node_); }
+std::int32_t node() const { return node_; }
+void set_node(std::int32_t value) { node_ = value; }
+static constexpr int kLastMsFieldNumber = 4;
+void clear_last_ms() { proto::clear(last_ms_); }
+std::int64_t last_ms() const { return last_ms_; }
+void set_last_ms(std::int64_t value) { last_ms_ = value; }
+static constexpr int kTopicsFieldNumber = 5;
+void clear_topics() { proto::clear(topics_); }
+const std::string& topics() const { return topics_; }
+std::string* mutable_topics() { return &topics_; }
+template <class... Value> void set_topics(Value&&... value) { proto::assign(topics_, std::forward<Value>(value)...); }
+void Clear() override;
+std::size_t ByteSizeLong() const override;
+std::uint8_t* SerializeWithCachedSizesToArray(std::uint8_t* at) const override;
+ protected:
+bool read_field(std::uint32_t tag, proto::Input& in) override;
+ private:
+std::uint32_t group_{};
+std::string source_{};
+std::int32_t node_{};
+std::int64_t last_ms_{};
+std::string topics_{};
+};
 static constexpr int kInvitationFieldNumber = 1;
 void clear_invitation() { proto::clear(invitation_); }
 const std::string& invitation() const { return invitation_; }
@@ -375,6 +616,18 @@ static constexpr int kNodeFieldNumber = 2;
 void clear_node() { proto::clear(node_); }
 std::int32_t node() const { return node_; }
 void set_node(std::int32_t value) { node_ = value; }
+static constexpr int kRoundFieldNumber = 3;
+void clear_round() { proto::clear(round_); }
+std::uint64_t round() const { return round_; }
+void set_round(std::uint64_t value) { round_ = value; }
+static constexpr int kRestartsFieldNumber = 4;
+void clear_restarts() { proto::clear(restarts_); }
+int restarts_size() const { return static_cast<int>(restarts_.size()); }
+const proto::Repeated<Restart>& restarts() const { return restarts_; }
+proto::Repeated<Restart>* mutable_restarts() { return &restarts_; }
+const Restart& restarts(int index) const { return restarts_[index]; }
+Restart* mutable_restarts(int index) { return &restarts_[index]; }
+Restart* add_restarts() { return restarts_.Add(); }
 void Clear() override;
 std::size_t ByteSizeLong() const override;
 std::uint8_t* SerializeWithCachedSizesToArray(std::uint8_t* at) const override;
@@ -383,5 +636,7 @@ bool read_field(std::uint32_t tag, proto::Input& in) override;
  private:
 std::string invitation_{};
 std::int32_t node_{};
+std::uint64_t round_{};
+proto::Repeated<Restart> restarts_{};
 };
 }

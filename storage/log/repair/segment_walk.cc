@@ -23,14 +23,18 @@ SegmentWalk::SegmentWalk(const StoredSegment& segment, Offset from)
     : segment_(segment), from_(from), index_(segment.state.base, 1), at_{0, segment.state.base, std::nullopt} {}
 
 Result<SegmentWalk> SegmentWalk::open(const PassContext& context, const StoredSegment& segment, Offset from) {
+  return open(context.disk, context.log.directory(), context.wake, segment, from);
+}
+
+Result<SegmentWalk> SegmentWalk::open(Disk& disk, const std::string& directory, const std::function<void()>& wake,
+                                      const StoredSegment& segment, Offset from) {
   const SegmentState& state = segment.state;
-  const std::string& directory = context.log.directory();
   SegmentWalk walk(segment, from);
   walk.view_ = {state.base, segment.next, state.size_bytes, 0, segment_path(directory, state.base, state.generation)};
-  auto file = BlockReader::open(context.disk, walk.path(), context.wake);
+  auto file = BlockReader::open(disk, walk.path(), wake);
   if (!file) return fail(std::move(file.error()));
   walk.file_ = std::move(*file);
-  if (auto index = BlockReader::open(context.disk, index_path(directory, state.base, state.generation), context.wake))
+  if (auto index = BlockReader::open(disk, index_path(directory, state.base, state.generation), wake))
     walk.index_file_ = std::move(*index);
   return walk;
 }
@@ -90,7 +94,7 @@ SegmentWalk::Found SegmentWalk::take_body() {
 }
 
 std::optional<ByteSpan> SegmentWalk::batch() {
-  const std::uint64_t position = at_.position - header_.size_bytes;
+  const std::uint64_t position = batch_position();
   if (!file_.load(position, header_.size_bytes)) return std::nullopt;
   return file_.from(position).first(header_.size_bytes);
 }

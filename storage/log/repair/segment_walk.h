@@ -29,6 +29,9 @@ class SegmentWalk {
 
   /// It begins at `from`, or a little earlier. Errors: as BlockReader::open().
   static Result<SegmentWalk> open(const PassContext& context, const StoredSegment& segment, Offset from);
+  /// The same without a log.
+  static Result<SegmentWalk> open(Disk& disk, const std::string& directory, const std::function<void()>& wake,
+                                  const StoredSegment& segment, Offset from);
 
   /// One short step. `waits`: the context's `wake` follows.
   Found step();
@@ -37,6 +40,7 @@ class SegmentWalk {
   const Hole& hole() const { return hole_; }
   /// The last batch. It may be read anew, so check its CRC again. nullopt: call again after `wake`.
   std::optional<ByteSpan> batch();
+  std::uint64_t batch_position() const { return at_.position - header_.size_bytes; }
 
   const StoredSegment& segment() const { return segment_; }
   const std::string& path() const { return view_.path; }

@@ -23,6 +23,7 @@ class FakeNodes final : public NodeApi {
   void describe_quorum(const CallerPtr&, UniqueFunction<void(Quorum)> done) override {
     quorums.push_back(std::move(done));
   }
+  void describe_archive(const CallerPtr&, UniqueFunction<void(ArchiveStatus)> done) override { done({}); }
   void describe_balance(const CallerPtr&, UniqueFunction<void(ToldBalance)> done) override {
     balances.push_back(std::move(done));
   }

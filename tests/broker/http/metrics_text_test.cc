@@ -145,6 +145,8 @@ TEST(MetricsText, EveryFamilyIsThereOnceWithHelpAndTypeAndUnitsLast) {
   node.users.partitions = {{"shop", 1, 2}};
   node.queues = {{"mailer"}, {"printer", 0, {.partitions = 2, .answered = 1}, true}};
   node.problems.resize(1);
+  node.archive.unprotected = Millis(1);
+  node.archive.exact.emplace();
   node.groups.signs = {{"billing", 1, 1, 1, 1, 1}};
   node.shards[0].requests = {{"stock.reserve", "1.0", {1}, {1}}};
   std::istringstream lines(whole_text(node, kProcess));

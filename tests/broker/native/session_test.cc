@@ -63,7 +63,7 @@ TEST_F(NativeSessionTest, WelcomeTellsWhatTheNodeIsAndTakes) {
   EXPECT_EQ(welcome.max_requests_in_flight(), 4U);
   EXPECT_EQ(welcome.publish_window_bytes(), 64U << 10);
   EXPECT_EQ(welcome.idle_timeout_ms(), 120'000U);
-  EXPECT_EQ(welcome.features(), 67108863U);
+  EXPECT_EQ(welcome.features(), 134217727U);
   EXPECT_EQ(only_session().caller()->client_id, "test");
 }
 

@@ -90,7 +90,7 @@ void Fleet::step() {
 }
 
 void Fleet::look() {
-  if (shared_ && !stage().violation().empty()) violate(stage().violation());
+  if (shared_ && !has_lost_records_ && !stage().violation().empty()) violate(stage().violation());
   for (const auto& machine : machines_) machine->look();
   after_step();
 }
@@ -104,8 +104,8 @@ std::vector<HostPort> Fleet::invitation() const {
 }
 
 Machine& Fleet::add_machine() {
-  const MachineSeams seams{scheduler_, network_, random_, settings_,
-                           [this](const std::string& what) { violate(what); }};
+  const MachineSeams seams{scheduler_, network_, random_, settings_, [this](const std::string& what) { violate(what); },
+                           on_boot_};
   machines_.push_back(std::make_unique<Machine>(seams, fmt::format("machine-{}", machines_.size() + 1), invitation()));
   return *machines_.back();
 }

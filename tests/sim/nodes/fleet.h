@@ -24,6 +24,10 @@ class Fleet {
     return sluice::sim::SimClockOptions().wall_start + std::chrono::duration_cast<Millis>(scheduler_.now());
   }
   void violate(const std::string& what);
+  /// The same for a promise to the Users, which a loss of acknowledged records voids.
+  void blame_for_user(const std::string& what) {
+    if (!excuses_users_) violate(what);
+  }
   /// The services of some shard of a node. nullptr: the node does not serve.
   ShardServices* api_of(NodeId node);
   ShardServices* any_api() { return api_of(any_machine().id()); }
@@ -83,6 +87,9 @@ class Fleet {
   std::unique_ptr<Users> users_;
   std::string violation_;
   Counts counts_;
+  bool excuses_users_ = false;
+  bool has_lost_records_ = false;  ///< so the shared workload is only a load from now on
+  std::function<void(NodeLife&, SimStore&)> on_boot_;
 
  private:
   void look();

@@ -57,13 +57,14 @@ void LockUsers::judge(const lock_pb::LockStep& step, std::uint64_t fence, Steady
   const auto [own, is_new] = holders_.emplace(fence, Holder{step.session()});
   world_.counts().locks += is_new ? 1 : 0;
   if (own->second.session != step.session())
-    world_.violate(fmt::format("the fencing number {} has two holders", fence));
+    world_.blame_for_user(fmt::format("the fencing number {} has two holders", fence));
   if (fence < highest_before)
-    world_.violate(fmt::format("the fencing number {} is confirmed after {}", fence, highest_before));
+    world_.blame_for_user(fmt::format("the fencing number {} is confirmed after {}", fence, highest_before));
   for (auto earlier = holders_.begin(); earlier != own; ++earlier)
     if (const Holder& other = earlier->second; other.safe_until > world_.scheduler().now() &&
                                                other.session != step.session() && !released_.contains(other.session))
-      world_.violate(fmt::format("the lock is given as {} while its holder relies on {}", fence, earlier->first));
+      world_.blame_for_user(
+          fmt::format("the lock is given as {} while its holder relies on {}", fence, earlier->first));
   if (step.verb() == lock_pb::LockStep::HOLD)
     own->second.safe_until = std::max<SteadyTime>(own->second.safe_until, sent + kLockTtl + kLockDelay);
 }

@@ -123,6 +123,12 @@ void Machine::recover() {
   id_ = NodeId(1);
 }
 
+void Machine::take_restored_disk() {
+  id_ = NodeId(1);
+  shards_ = identity().shards;
+  formatted_ = true;
+}
+
 // ---- Starting ----
 
 void Machine::boot() {
@@ -133,6 +139,7 @@ void Machine::boot() {
   const NodeIdentity identity = this->identity();
   life_ = std::make_unique<NodeLife>(seams_.scheduler, *store_, settings_, identity, seams_.random.next());
   life_->set_wall_skew(wall_skew_);
+  if (seams_.on_boot) seams_.on_boot(*life_, *store_);
   phase_ = Phase::starting;
   announced_ = marks_ = marked_ = false;
   if (const auto started = life_->start(!std::exchange(formatted_, true)); !started) {
@@ -145,12 +152,13 @@ void Machine::boot() {
 
 void Machine::ask_to_join() {
   joining_ = std::make_unique<Joining>(seams_.scheduler);
-  joining_->newcomer = std::make_unique<Newcomer>(
-      joining_->clock, dial_simulated(seams_.network, joining_->clock),
-      NewcomerOptions{row(), invitation_, "simulated"}, [this](Result<std::optional<pb::Joined>> answer) {
-        if (!answer) return seams_.violate(host_ + " is refused: " + answer.error().message);
-        joining_->answer = answer->value();
-      });
+  joining_->newcomer =
+      std::make_unique<Newcomer>(joining_->clock, dial_simulated(seams_.network, joining_->clock),
+                                 NewcomerOptions{row(), invitation_, seams_.on_boot ? "" : "simulated"},
+                                 [this](Result<std::optional<pb::Joined>> answer) {
+                                   if (!answer) return seams_.violate(host_ + " is refused: " + answer.error().message);
+                                   joining_->answer = answer->value();
+                                 });
 }
 
 void Machine::announce() {

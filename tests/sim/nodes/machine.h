@@ -21,6 +21,7 @@ struct MachineSeams {
   Random& random;
   const Settings& settings;
   std::function<void(const std::string&)> violate;
+  std::function<void(NodeLife&, SimStore&)> on_boot = {};
 };
 
 class Machine {
@@ -59,6 +60,8 @@ class Machine {
   void remove_file(const std::string& path);
   /// Makes a single node of a machine that is off. The power fails during some attempts.
   void recover();
+  /// A restore has filled the new disk.
+  void take_restored_disk();
   /// The next start runs a program of this level.
   void install(std::uint32_t level) { settings_.level = level; }
   /// Call these two before the first start.

@@ -28,6 +28,8 @@ class RaftWatch {
   void applied(NodeId node, const Replica& replica, const SharedBytes& entry);
   /// Call this often. It also sees the leaders that never apply a command.
   void look_at(NodeLife& node);
+  /// A disaster has lost committed entries.
+  void forget_entries() { groups_.clear(); }
 
  private:
   struct Reign {

@@ -22,7 +22,8 @@ ScaleCluster::ScaleCluster(std::uint64_t seed) : Fleet(seed, 1'000ms) {
 void ScaleCluster::after_step() {
   if (++steps_ % 10 == 0) log_debug("---- {} ms", scheduler_.now() / 1ms);
   if (steps_ % 4 != 0) return;
-  for (const Machine* const node : running()) watch_.look_at(*node->life());
+  for (const Machine* const node : running())
+    if (!unwatched_.contains(node->id())) watch_.look_at(*node->life());
 }
 
 // ---- Machines ----
@@ -32,7 +33,7 @@ void ScaleCluster::found(std::uint32_t shards, std::string zone) {
     if (tune) tune(options);
     options.witness.applied = [this, node = options.node, other = options.witness.applied](const Replica& replica,
                                                                                            const SharedBytes& entry) {
-      watch_.applied(node, replica, entry);
+      if (!unwatched_.contains(node)) watch_.applied(node, replica, entry);
       if (other) other(replica, entry);
     };
   };

@@ -56,7 +56,10 @@ class ScaleCluster : public Fleet {
   /// Ends the clients, and checks all promises.
   void finish();
 
+  void forget_entries() { watch_.forget_entries(); }
+
   EventCounts events_;
+  std::set<NodeId> unwatched_;  ///< lost nodes, which may have another history
 
  private:
   std::string misplacement() const;

@@ -50,7 +50,7 @@ void Users::retry(const std::string& what, const std::function<void(Outcome)>& a
   const Outcome outcome = [=, this](const std::optional<Error>& error) {
     if (std::exchange(*ended, true)) return;
     if (error && !may_be_retried(error->code))
-      world_.violate(fmt::format("{} is answered {}: {}", what, errc_name(error->code), error->message));
+      world_.blame_for_user(fmt::format("{} is answered {}: {}", what, errc_name(error->code), error->message));
     world_.counts().answers += error ? 0 : 1;
     const auto longest_us = static_cast<std::uint64_t>(error || winding_down_ || probes() ? 100'000 : pace_.count());
     world_.scheduler().schedule_after(std::chrono::microseconds(1 + world_.random().below(longest_us)), 0, [=, this] {
@@ -99,7 +99,7 @@ void Users::create(const std::string& topic, const std::function<void()>& next, 
                                     [=, this](const std::vector<CreateTopicResult>& results) {
                                       const CreateTopicResult& result = results.front();
                                       if (!result.error && result.partitions != partitions)
-                                        world_.violate("a new topic is described wrongly");
+                                        world_.blame_for_user("a new topic is described wrongly");
                                       outcome(except(Errc::topic_exists, result.error));
                                     });
       },
@@ -120,7 +120,7 @@ void Users::change_topic(int step) {
         const auto changed = [=, this](const std::vector<Result<void>>& results) {
           const TopicInfo* const seen = api->cluster().find(topic);
           if (results.front() && seen != nullptr && seen->partitions.size() != kPartitions + 1)
-            world_.violate("a node has answered before its view has the change of " + topic);
+            world_.blame_for_user("a node has answered before its view has the change of " + topic);
           outcome(except(Errc::invalid_partitions, error_in(results.front())));
         };
         if (step % 4 == 1)
@@ -147,7 +147,7 @@ void Users::get_id(Producer& producer) {
         api->init_producer_id(caller(), std::nullopt, kRequestLimit,
                               [=, this, &producer](const Result<ProducerIdentity>& given) {
                                 if (given && !ids_.insert(given->id).second)
-                                  world_.violate("two producers have got one id");
+                                  world_.blame_for_user("two producers have got one id");
                                 if (given && producer.id.value < 0) producer.id = given->id;
                                 outcome(error_in(given));
                               });
@@ -169,8 +169,8 @@ void Users::produce(Producer& producer) {
         api->produce(caller(), {Acks::all, kRequestLimit, {{{kOrders, {}}, producer.partition, batch}}},
                      [=, this](const std::vector<ProducePartResult>& results) {
                        if (!results.front().error && results.front().base_offset != expected)
-                         world_.violate(fmt::format("record {} is at offset {}", expected.value,
-                                                    results.front().base_offset.value));
+                         world_.blame_for_user(fmt::format("record {} is at offset {}", expected.value,
+                                                           results.front().base_offset.value));
                        outcome(results.front().error);
                      });
       },
@@ -189,7 +189,7 @@ void Users::read_behind(const Producer& producer) {
   request.parts.push_back({{kOrders, {}}, producer.partition, Offset(producer.acknowledged), 1, {}, {}});
   api->fetch(caller(), std::move(request), [this](const std::vector<FetchPartResult>& results) {
     if (const auto& error = results.front().error; error && error->code == Errc::offset_out_of_range)
-      world_.violate("a deposed leader makes a consumer lose its position: " + error->message);
+      world_.blame_for_user("a deposed leader makes a consumer lose its position: " + error->message);
   });
 }
 
@@ -206,12 +206,12 @@ void Users::check_records(const Producer& producer, Offset from) {
         api->fetch(caller(), std::move(request), [=, this, &producer](const std::vector<FetchPartResult>& results) {
           const FetchPartResult& result = results.front();
           if (!result.error && result.high_watermark.value != producer.acknowledged)
-            world_.violate(fmt::format("{} records were acknowledged, and {} are there", producer.acknowledged,
-                                       result.high_watermark.value));
+            world_.blame_for_user(fmt::format("{} records were acknowledged, and {} are there", producer.acknowledged,
+                                              result.high_watermark.value));
           *reached = from;
           for (const SharedBytes& batch : result.batches) {
             if (parse_batch_header(batch)->base_sequence != reached->value || !batch_crc_holds(batch))
-              world_.violate(fmt::format("another record is at offset {}", reached->value));
+              world_.blame_for_user(fmt::format("another record is at offset {}", reached->value));
             *reached = reached->next();
           }
           outcome(result.error);
@@ -256,7 +256,7 @@ void Users::probe() {
     request.parts.push_back({{kOrders, {}}, PartitionIndex(0), Offset(0), 1, {}, {}});
     api->fetch(caller(), std::move(request), [=, this](const std::vector<FetchPartResult>& results) {
       for (const SharedBytes& first : results.front().batches)
-        if (!batch_crc_holds(first)) world_.violate("a damaged batch is served");
+        if (!batch_crc_holds(first)) world_.blame_for_user("a damaged batch is served");
       outcome(results.front().error);
     });
   };
@@ -315,7 +315,7 @@ void Users::read_setting(const std::string& key) {
     life->api(0).context().service<Leaders>().catch_up([this, life, key](const Result<void>& newest) {
       const TableState* const table = life->replica(kControllerGroup).table(kConfigTable);
       if (newest && (table == nullptr || table->find(key) == nullptr))
-        world_.violate("a linearizable read misses the acknowledged " + key);
+        world_.blame_for_user("a linearizable read misses the acknowledged " + key);
     });
   }
 }
@@ -327,7 +327,7 @@ void Users::check_everything() {
     for (std::int64_t nth = 1; nth <= setting_; ++nth)
       if (node->life()->api(0).views().table(caller(), kConfigTable).find(fmt::format("{}{}", kSetting, nth)) ==
           nullptr)
-        world_.violate(fmt::format("node {} lacks setting {}", node->id().value, nth));
+        world_.blame_for_user(fmt::format("node {} lacks setting {}", node->id().value, nth));
   if (position_ == 0) return;
   retry(
       "reading the position",
@@ -337,7 +337,7 @@ void Users::check_everything() {
         api->groups().offsets(caller(), {.group = kReaders, .parts = {}}, [=, this](const OffsetsReply& reply) {
           if (!reply.error &&
               (reply.parts.size() != 1 || reply.parts.front().committed.value().offset.value != position_))
-            world_.violate(fmt::format("position {} was acknowledged, and is not there", position_));
+            world_.blame_for_user(fmt::format("position {} was acknowledged, and is not there", position_));
           outcome(reply.error);
         });
       },

@@ -71,13 +71,14 @@ void Users::search(const std::string& cursor) {
       },
       [=, this] {
         for (const FoundRecord& record : step->records) {
-          if (record.value != "needle") world_.violate("a search returns another record: " + record.unreadable);
+          if (record.value != "needle") world_.blame_for_user("a search returns another record: " + record.unreadable);
           unfound_.erase({record.partition, record.offset});
         }
         if (step->cursor) return search(*step->cursor);
         for (const Place& place : unfound_)
           if (remaining_.contains(place))
-            world_.violate(fmt::format("a search has missed offset {} of partition {}", place.second, place.first));
+            world_.blame_for_user(
+                fmt::format("a search has missed offset {} of partition {}", place.second, place.first));
         world_.scheduler().schedule_after(std::chrono::seconds(1), 0, [this] { search({}); });
       });
 }

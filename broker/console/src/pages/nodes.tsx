@@ -29,6 +29,7 @@ function NodeCard({ node, mayDrain }: { node: ClusterNode; mayDrain: boolean }) 
         {node.answers && <><dt>Version</dt><dd>{visible(node.version ?? "?")}, up for {duration(node.uptime_ms ?? 0)}</dd></>}
         {disk && <><dt>Disk</dt><dd>{size(disk.free_bytes)} of {size(disk.total_bytes)} free</dd></>}
         {node.telemetry && <><dt>Telemetry</dt><dd>{size(node.telemetry.used_bytes)} of {size(node.telemetry.budget_bytes)} used</dd></>}
+        {node.archive && <><dt>Archive</dt><dd>{node.archive.age_ms === undefined ? "no exact point yet" : `the newest point is ${duration(node.archive.age_ms)} old`}</dd></>}
         {memory && <><dt>Memory</dt><dd>{size(memory.used_bytes)}</dd></>}
         {connections && <><dt>Connections</dt><dd>{number(connections.kafka)} Kafka, {number(connections.native)} native</dd></>}
       </dl>

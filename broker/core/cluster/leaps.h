@@ -1,7 +1,7 @@
 // Says how far a recovery raises its counters: terms, leader epochs and revisions. An old copy knows nothing of the
 // recoveries since its time. So each recovery raises the counters to the *mark*, which is the wall clock in seconds since 2001.
 // A counter rises by less than one a second on average, so it stays below the mark of any later recovery.
-// Leader epochs have 31 bits, which last until 2069. Pure. Owner: Recovery.
+// Leader epochs have 31 bits, which last until 2069. Pure.
 #pragma once
 
 #include <algorithm>

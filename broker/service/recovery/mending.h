@@ -1,0 +1,41 @@
+// The rules that make groups agree again after they have lost different tails. Each looks at one replica, and returns the
+// changes that it still needs. So a rule can be repeated until it returns none. `sluiced recover` shares most of them.
+#pragma once
+
+#include <functional>
+#include <variant>
+
+#include "broker/core/transactions/transaction_row.h"
+#include "broker/group/replica.h"
+
+namespace sluice::broker {
+
+struct Mend {
+  std::variant<Command, Marker, SharedBytes> change;  ///< the last is a batch
+  PartitionId partition = {};
+  std::string sentence = {};  ///< for the operator
+};
+using Mends = std::vector<Mend>;
+
+void apply_mend(Replica& replica, Mend mend, UniqueFunction<void(Result<void>)> done);
+
+/// The partitions, settings and queues that the rows name, and no others.
+Mends mend_layout(const ClusterView& view, Replica& replica);
+
+/// The transactional ids with an open transaction, of the coordinators in this replica.
+std::vector<std::pair<std::string, TransactionRow>> open_transactions_in(const ClusterView& view, Replica& replica);
+/// The marker of a decided commit, if the partition is here and waits for it.
+Mends mend_commit(Replica& replica, const PartitionId& partition, const Marker& marker);
+/// Call this when all decided commits are written. An open transaction may have lost records, and a writer may hold an
+/// epoch that its row has lost. So it aborts all transactions, and removes all ids. Each writer then gets a new producer id.
+Mends mend_transactions(const ClusterView& view, Replica& replica, WallTime now);
+/// A known producer whose last batches are lost would get a fatal error. An unknown one may begin at any sequence.
+Mend forget_all_producers(const Replica& replica);
+
+/// The rows with which queues claim their names among the consumer groups.
+Mends mend_claims(const ClusterView& view, Replica& replica, WallTime now);
+/// A group whose position is beyond the end of a partition would skip its next records. nullopt: the partition has lost nothing.
+using EndOf = std::function<std::optional<Offset>(const TopicInfo&, PartitionIndex)>;
+Mends mend_positions(const ClusterView& view, Replica& replica, const EndOf& end_of, WallTime now);
+
+}  // namespace sluice::broker

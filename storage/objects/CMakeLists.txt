@@ -1,0 +1,1 @@
+sluice_library(sluice_objects DEPENDS sluice_io sluice_sasl)

@@ -1,0 +1,1 @@
+sluice_test(archive_test DEPENDS sluice_archive)

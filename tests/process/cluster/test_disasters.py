@@ -1,0 +1,146 @@
+"""Clusters lose topics, nodes and all disks. The commands are those of the manual's page on backups."""
+import json
+import pathlib
+import re
+import shlex
+import subprocess
+import time
+
+import clients
+from archive_case import ArchiveTest
+from broker import run_to_end, wait_until
+from cli import LIMIT_S, binary
+from confluent_kafka import KafkaException, Producer
+from nodes import NOT_SERVED
+from transactions import committed
+
+PAGE = pathlib.Path(__file__).resolve().parents[3] / "docs/operate/backup.md"
+
+
+def id_of(node):
+    return json.loads((node.data / "node.json").read_text())["node_id"]
+
+
+def holders_of_a_group(nodes):
+    return wait_until(lambda: len(found := [node for node in nodes if (node.data / "group-1").exists()]) == 3 and found, "three replicas")
+
+
+class Manual(ArchiveTest):
+    def type_block(self, block, **changes):
+        settings = self.scratch / "sluiced.toml"
+        settings.write_text("".join(f'{name} = "{value}"\n' for name, value in (self.node.settings | {"data_dir": self.node.data, "shards": 1}).items()))
+        for line in block.splitlines():
+            line = line.removeprefix("sudo -u sluice ").replace("/etc/sluice/sluiced.toml", str(settings))
+            words = [changes.get(word, word) for word in shlex.split(line.replace("sudo sluice", f"sluice --broker {self.node.data}").rstrip("&"))]
+            program = subprocess.Popen([pathlib.Path(binary()).with_name(words[0]), *words[1:], *["--yes"] * ("recover" in words)], cwd=self.scratch,
+                                       env=self.environment(SLUICE_BROKER=self.admin), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+            self.addCleanup(self._end_process, program)
+            if not line.endswith("&"):
+                said, _ = program.communicate(timeout=2 * LIMIT_S)
+                self.assertEqual(program.returncode, 0, f"{line}\n{said}")
+
+    def test_each_disaster_with_the_settings_of_the_checklist(self):
+        first, deleted, several, restore, wait = re.findall(r"(?ms)^```sh\n(.*?)^```", PAGE.read_text())
+        nodes = self.listed_nodes(5, **{"auth.new_directory": "guarded", "topics.auto_create": "false"})
+        self.at(self.node, "topic", "create", "orders", "--partitions", "12")
+        line = self.at(self.node, "auth", "user", "add", "shop", "--produce", "orders", "--consume", "orders", "--format", "json").json()["line"]
+        self.admin = self.at(self.node, "auth", "user", "add", "operator", "--admin", "--format", "json").json()["line"]
+        orders = sorted(map(str, range(100)))
+        self.ok("produce", "orders", "--key-delimiter", ":", given="".join(f"{one}:{one}\n" for one in orders).encode(), SLUICE_BROKER=line)
+        keys = [(self.node.data / name).read_bytes() for name in ("auth.key", "tls/ca.key")]
+
+        def check():
+            self.assertEqual(sorted(self.ok("consume", "orders", SLUICE_BROKER=line).lines()), orders)
+        self.type_block(first)
+        before = str(int(time.time() * 1000))
+        self.at(self.node, "topic", "delete", "orders", "--yes")
+        self.type_block(deleted, **{"-1h": before})
+        check()
+
+        self.point()
+        lost = [node for node in holders_of_a_group(nodes) if node is not self.node][:2]
+        ids = ",".join(str(id_of(node)) for node in lost)
+        for node in lost:
+            node.kill()
+        self.type_block(several, **{"4,5": ids})
+        check()
+
+        self.point()
+        for node in nodes:
+            self.rebuild(node)
+        self.type_block(restore)
+        self.start_all(nodes)
+        self.type_block(wait)
+        check()
+        for node in nodes:
+            self.assertEqual([(node.data / name).read_bytes() for name in ("auth.key", "tls/ca.key")], keys)
+
+
+class LostNodes(ArchiveTest):
+    def test_two_of_five_are_lost_while_the_third_lags(self):
+        nodes = self.listed_nodes(5, **{"archive.url": ""})
+        lagging, *lost = holders_of_a_group(nodes)
+        self.node = next(node for node in nodes if node not in (lagging, *lost))
+        ids, partitions = ",".join(map(str, sorted(map(id_of, lost)))), range(14)
+        self.topic("t", "--partitions", "14")
+        self.refused("cluster", "recover", "--lost", ids, "--yes", says=["still answers"])
+        writer = Producer(clients.common(self.node) | {"transactional.id": "w", "transaction.timeout.ms": 600_000, "log_level": 0})
+        writer.init_transactions(LIMIT_S)
+        lagging.terminate()
+        writer.begin_transaction()
+        for partition in partitions:
+            writer.produce("t", b"half", partition=partition)
+        self.assertEqual(writer.flush(LIMIT_S), 0)
+        for node in lost:
+            node.kill()
+        lagging.start()
+        wait_until(lambda: f"cluster recover --lost {ids}`" in " ".join(self.run_cli("cluster", "status").out.decode().split()), "the advice")
+        self.refused("cluster", "recover", "--lost", str(id_of(lagging)), says=["These are down", lost[0].settings["peer.listen"]])
+        self.refused("cluster", "recover", "--lost", ids[0], "--yes", says=["does not answer"])
+        self.assertIn(f"Group 1 begins again from its replica on node {id_of(lagging)}", self.ok("cluster", "recover", "--lost", ids, "--yes").out.decode())
+        with self.assertRaises(KafkaException):
+            writer.commit_transaction(LIMIT_S)
+        for partition in partitions:
+            clients.produce(self.node, "t", [b"new"], partition)
+        wait_until(lambda: committed(self.node, partitions=partitions) == [b"new"] * 14, "no half of the transaction", LIMIT_S, 0.5)
+        self.assertEqual(len(self.await_whole(self.node)["nodes"]), 3)
+
+    def test_two_survivors_take_the_missing_groups_from_the_archive(self):
+        nodes = self.listed_nodes(5)
+        self.topic("t", "--partitions", "14")
+        for value in (b"archived", b"later"):
+            self.point()
+            for partition in range(14):
+                clients.produce(self.node, "t", [value], partition)
+        first, second = (node for node in nodes if node not in holders_of_a_group(nodes))
+        for node in nodes:
+            node.kill()
+        del first.settings["cluster.join"]
+        status, said, error = run_to_end(*first.command()[1:], "recover", "--from", second.data, "--yes", limit_s=2 * LIMIT_S)
+        self.assertEqual((status, "No directory has group 1," in said), (0, True), error)
+        first.start()
+        self.assertEqual({tuple(clients.values(first, "t", partition)) for partition in range(14)}, {(b"archived",), (b"archived", b"later")})
+
+    def test_seven_nodes_restore_and_lose_one_halfway(self):
+        nodes = self.listed_nodes(7)
+        self.topic("orders", "--partitions", "10")
+        values = [self.fill(mib=2, partition=partition) for partition in range(10)]
+        self.point()
+        for node in nodes:
+            self.rebuild(node)
+        hidden = {self.folder / name: (self.folder / name).read_bytes() for name in self.chunks()}
+        for path in hidden:
+            path.unlink()
+        self.recover("--nodes", "7", "--yes")
+        self.start_all(nodes)
+        waiting = self.run_cli("cluster", "status", "--wait")
+        self.assertEqual((waiting.status, b"--accept-lost" in waiting.out, "topic orders lacks" in waiting.err), (NOT_SERVED, True, True), waiting.err)
+        victim = next(node for node in nodes[1:] if list(node.data.glob("group-*.new")))
+        victim.kill()
+        for path, content in hidden.items():
+            path.write_bytes(content)
+        self.ok("cluster", "recover", "--lost", str(id_of(victim)), "--yes")
+        status = self.await_whole(self.node)
+        self.assertTrue([clients.values(self.node, "orders", partition) for partition in range(10)] == values)
+        self.assertLess(max(node["replicas"] for node in status["nodes"]), status["groups"], "no disk has all data")
+        self.assertEqual(status.get("recovery", {}).get("results", []), [])
