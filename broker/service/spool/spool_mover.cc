@@ -53,7 +53,7 @@ void SpoolMover::tick() {
   const JobIndex& index = site_.board().index();
   pressed_ |= resting_jobs(index) > 0 && index.memory.used_bytes > index.memory.common_bytes() / 4 * 3;
   lines_stay_ = false;
-  if (index.places.empty()) placed_jobs_ = placed_bytes_ = 0;
+  forget_ended_places();
   const Partition* const spool = site_.spool();
   if (std::exchange(rests_, false) || pressed_ || has_crowding_lines() || has_crowding_retries() ||
       free_below_ > Offset(0) || resting_jobs(index) >= site_.options().move_at_jobs ||
@@ -88,22 +88,21 @@ void SpoolMover::take_turn() {
     return allow_formats(site_.context, kSpoolFormats, Errc::unsupported, kNewRuns,
                          site_.guarded([this](const Result<void>& allowed) {
                            if (allowed) return take_turn();
-                           took(fail(allowed.error()), false);
+                           took(fail(allowed.error()));
                            end_turn();
                          }));
   if (!site_.state().spool) {
     site_.board().set_spool(site_.context.random.topic_id(), site_.options().segment_bytes);
     return site_.commit([this] { take_turn(); });
   }
-  const bool stays_open = !plan.kind;
-  move_jobs(site_, std::move(plan), [this, stays_open](const Result<Moved>& moved) {
-    took(moved, stays_open);
+  move_jobs(site_, std::move(plan), [this](const Result<Moved>& moved) {
+    took(moved);
     end_turn();
     ask_for_turn();
   });
 }
 
-void SpoolMover::took(const Result<Moved>& moved, bool stayed_open) {
+void SpoolMover::took(const Result<Moved>& moved) {
   stuck_ = rests_ = !moved || moved->jobs + moved->compacted + moved->unmovable.size() == 0;
   if (!moved) {
     const Errc code = moved.error().code;
@@ -117,15 +116,20 @@ void SpoolMover::took(const Result<Moved>& moved, bool stayed_open) {
   pressed_ &= rests_;
   obstacles_.error.reset();
   unmovable_.insert(moved->unmovable.begin(), moved->unmovable.end());
-  if (!stayed_open) return;
-  // The sums stand for the jobs that are open now. Earlier ones may have had other sizes.
-  const std::uint64_t open = site_.board().index().places.size();
-  if (const std::uint64_t others = open - std::min<std::uint64_t>(open, moved->jobs); placed_jobs_ > others) {
-    placed_bytes_ = placed_bytes_ / placed_jobs_ * others;
-    placed_jobs_ = others;
-  }
-  placed_jobs_ += moved->jobs;
-  placed_bytes_ += moved->bytes;
+  for (const auto& [job, bytes] : moved->placed)
+    placed_bytes_ = placed_bytes_ + bytes - std::exchange(placed_[job], bytes);
+}
+
+/// A tick looks at a part of them, because a queue may have hundreds of thousands.
+void SpoolMover::forget_ended_places() {
+  constexpr std::size_t kPlacesOfATick = 4'096;
+  auto next = placed_.lower_bound(places_checked_below_);
+  for (std::size_t seen = 0; next != placed_.end() && seen < kPlacesOfATick;)
+    if (const auto one = next++; site_.board().jobs().find(one->first) != nullptr)
+      ++seen;
+    else
+      placed_bytes_ -= placed_.extract(one).mapped();
+  places_checked_below_ = next == placed_.end() ? Offset(0) : next->first;
 }
 
 void SpoolMover::end_turn() {

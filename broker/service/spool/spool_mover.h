@@ -47,7 +47,8 @@ class SpoolMover {
   void ask_for_turn();
   void take_turn();
   void end_turn();
-  void took(const Result<Moved>& moved, bool stayed_open);
+  void took(const Result<Moved>& moved);
+  void forget_ended_places();
 
   // ---- spool_plans.cc ----
   MovePlan next_plan();
@@ -90,8 +91,10 @@ class SpoolMover {
   std::uint64_t staying_jobs_ = 0;  ///< resting jobs that could not move at the last look
   std::set<Offset> unmovable_;      ///< of the open jobs
   Offset joins_from_{0};
-  /// Open jobs do not know their sizes. These are the sums of those that got new places.
-  std::uint64_t placed_jobs_ = 0, placed_bytes_ = 0;
+  /// Open jobs do not know their sizes. These got new places. The others count as garbage until they get one, too.
+  std::map<Offset, std::uint32_t> placed_;
+  std::uint64_t placed_bytes_ = 0;
+  Offset places_checked_below_{0};
   Obstacles obstacles_;
 };
 

@@ -244,10 +244,7 @@ MovePlan SpoolMover::plan_rescue() const {
 
 // ---- Jobs of the spool ----
 
-std::uint64_t SpoolMover::live_bytes() const {
-  const std::uint64_t open_job_bytes = placed_jobs_ == 0 ? 0 : placed_bytes_ / placed_jobs_;
-  return site_.state().runs.bytes() + site_.board().index().places.size() * open_job_bytes;
-}
+std::uint64_t SpoolMover::live_bytes() const { return site_.state().runs.bytes() + placed_bytes_; }
 
 /// The limit of the runs does not count open jobs, so this one does.
 bool SpoolMover::has_room_for_places() const {
