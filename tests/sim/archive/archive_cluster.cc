@@ -74,12 +74,15 @@ std::string ArchiveCluster::make_point() {
     });
   });
   std::string id;
-  await([&]() -> std::string {
-    const ArchiveStatus status = archive_status();
-    if (!status.exact || status.exact->round < *least) return "there is no exact point: " + status.obstacle;
-    id = status.exact->id;
-    return {};
-  });
+  // With tiny objects and a slow store, a first upload takes minutes. So each 20 further chunks give it more time.
+  for (std::uint64_t chunks = 20; id.empty() && ok(); chunks += 20)
+    await([&]() -> std::string {
+      const ArchiveStatus status = archive_status();
+      if (status.exact && status.exact->round >= *least) id = status.exact->id;
+      return !id.empty() || (status.most_chunks >= chunks && chunks < 1'000)
+                 ? ""
+                 : "there is no exact point: " + status.obstacle;
+    });
   return id;
 }
 

@@ -111,7 +111,8 @@ void ArchiveWorld::damage_replica() {
 void ArchiveWorld::play_clone() {
   const std::vector<ChosenPoint> all = points();
   const ArchiveStatus status = archive_status();
-  if (all.empty() || all.back().name.series != status.series) return;
+  // A clone builds on the newest point. A sweep may be deleting an older one.
+  if (all.empty() || !status.exact || all.back().name.id() != status.exact->id) return;
   ++events_["clones"];
   archive::ManifestName name = all.back().name;
   name.round += 100;

@@ -35,7 +35,8 @@ std::string RecoveryWorld::run() {
   if (ok()) lose_two_nodes();
   if (ok()) recover();
   if (ok() && sound_.empty()) disturb();
-  await([this] {
+  await([this]() -> std::string {
+    if (leader_of(kControllerGroup) == nullptr) return "there is no controller";
     return std::ranges::any_of(rows(), [](const auto& row) { return row.second.is_closed(); }) ? "a group is closed"
                                                                                                : leaderless();
   });
@@ -111,6 +112,14 @@ void RecoveryWorld::lose_two_nodes() {
     run_for(100ms);
     if (times == 2 && !archive_.url.empty() && random_.one_in(2)) make_point();
   }
+  // The controller has four voters while it replaces the third node. It would then lose its majority, too.
+  await([this] {
+    const Machine* const node = leader_of(kControllerGroup);
+    return node != nullptr && std::ranges::count(node->life()->replica(kControllerGroup).log().members(),
+                                                 ServerRole::voter, &RaftServer::role) >= 5
+               ? ""
+               : "the controller lacks a voter";
+  });
   users_->wind_down();
   if (shared_) shared_->wind_down();
   has_lost_records_ = excuses_users_ = true;

@@ -187,6 +187,10 @@ std::string QueueWorkload::unfinished_in(const Replica& replica) const {
   auto spools = std::ranges::count_if(replica.partitions(), [](const auto& one) { return is_spool(one.first); });
   for (const auto& [attached, state] : replica.queues().all()) {
     const Queue& queue = *std::ranges::find(scene_.queues, state->name, &Queue::name);
+    if (queue.deleted && state->id != queue.id) {  // a request without an answer has created it again
+      spools -= state->spool ? 1 : 0;
+      continue;
+    }
     if (queue.deleted) return queue.name + " is not detached";
     const PartitionNumber partition = scene_.number_of(state->partition);
     const History& history = queue.histories.at(partition);
