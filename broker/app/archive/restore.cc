@@ -228,13 +228,14 @@ Result<void> Restore::check_losses() const {
   if (groups.empty()) return {};
   return fail(
       Errc::corrupt,
-      fmt::format("the point {} is damaged:\n{}{}", order_.point.name.id(), text,
-                  order_.only_verifies
-                      ? "Later points share these objects. If the cluster lives, delete them and run `sluice archive "
-                        "now`, which uploads their data again"
-                      : fmt::format("Other points may share these objects, which --verify shows. Restore a sound one "
-                                    "into an empty directory, or give these records up with --accept-lost {}",
-                                    fmt::join(groups, ","))));
+      fmt::format(
+          "the point {} is damaged:\n{}{}", order_.point.name.id(), text,
+          order_.only_verifies
+              ? "Later points share the damage. If the cluster lives, delete these objects and run `sluice archive "
+                "now`, which uploads their data again"
+              : fmt::format("Other points may share these objects, which --verify shows. Restore a sound one "
+                            "into an empty directory, or give these records up with --accept-lost {}",
+                            fmt::join(groups, ","))));
 }
 
 RecoverySources Restore::sources() const {

@@ -100,7 +100,9 @@ Outcome meet_existing(const Session& session, const Admin& admin, const RestoreO
   if (!unfinished.empty())
     return Problem{fmt::format("{} {} left by a restore that did not end", names_text(unfinished),
                                unfinished.size() == 1 ? "is" : "are"),
-                   delete_command(unfinished) + ", then restore again"};
+                   delete_command(unfinished) +
+                       ", then restore again. That also deletes what producers have written since, so stop them and "
+                       "save that first"};
   if (std::ranges::binary_search(existing, bucket_index_topic(kImageBucket)))
     session.note(
         "warning: the bucket 'oci' exists, so no image is restored. If a registry has just created it, stop the "
