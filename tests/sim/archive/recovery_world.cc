@@ -113,12 +113,13 @@ void RecoveryWorld::lose_two_nodes() {
     if (times == 2 && !archive_.url.empty() && random_.one_in(2)) make_point();
   }
   // The controller has four voters while it replaces the third node. It would then lose its majority, too.
-  await([this] {
+  await([this]() -> std::string {
     const Machine* const node = leader_of(kControllerGroup);
-    return node != nullptr && std::ranges::count(node->life()->replica(kControllerGroup).log().members(),
-                                                 ServerRole::voter, &RaftServer::role) >= 5
-               ? ""
-               : "the controller lacks a voter";
+    if (node == nullptr) return "there is no controller";
+    std::set<NodeId> voters;
+    for (const RaftServer& server : node->life()->replica(kControllerGroup).log().members())
+      if (server.role == ServerRole::voter) voters.insert(server.id);
+    return std::ranges::equal(voters, rows().at(kControllerGroup).members) ? "" : "the controller's voters change";
   });
   users_->wind_down();
   if (shared_) shared_->wind_down();

@@ -70,6 +70,7 @@ void History::applied(AppliedQueue state, WallTime now) {
     if (std::ranges::binary_search(state_.jobs, offset, {}, &PlacedJob::offset)) return false;
     const std::optional<Exits> exits = leave(jobs_.at(offset));
     exits ? left.push_back(*exits) : void(++optional);
+    unread_losses_ += exits ? 0 : 1;
     return true;
   });
   for (Job* const job : begun) begin_lease(*job);
@@ -96,7 +97,11 @@ std::uint64_t History::read_up_to(Offset next) {
   for (auto at = records.lower_bound(state_.next); at != records.end() && at->first < next; ++at) {
     const auto& [offset, record] = *at;
     if (is_job(record)) {
-      --others;
+      // The queue knows only how many offsets ahead are empty or aborted. So it may count an earlier loss at such a one.
+      if (record.fate == TrueRecord::Fate::aborted && unread_losses_ > 0)
+        --unread_losses_;
+      else
+        --others;
       unfinished_.insert(offset);
       jobs_[offset] = {.is = {offset, JobState::unread}, .alive_at = record.written, .untouched_in_step = steps_};
     } else if (record.fate == TrueRecord::Fate::aborted) {

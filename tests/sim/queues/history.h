@@ -112,6 +112,7 @@ class History {
   std::size_t returned_jobs_ = 0;  ///< went back into runs, which they may do beyond the limit
   std::map<Offset, Job> jobs_;
   std::set<Offset> unfinished_;
+  std::uint64_t unread_losses_ = 0;  ///< jobs that compaction has removed before the queue read them
 };
 
 }  // namespace sluice::broker::sim::queues

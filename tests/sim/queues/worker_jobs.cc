@@ -8,6 +8,8 @@ namespace sluice::broker::sim::queues {
 
 /// Java's client needs records and ranges that ascend together.
 void Worker::receive(const TakenPart& part, WallTime asked) {
+  if (!queue_.histories.contains(scene_.number_of(part.partition)))
+    return scene_.violate("false job: no replica has applied its queue");
   const auto records = records_in(scene_, part.batches);
   auto record = records.begin();
   for (const LeasedJobs& some : part.jobs)
