@@ -170,7 +170,11 @@ void KafkaSession::start_frame(SharedBytes frame) {
     return handle_end_of_large_produce(*call, *std::exchange(large_, nullptr));
   }
   const Handler handler = find_handler(header.api_key, header.api_version);
-  if (!handler) return call->refuse("this API and version is not served here");
+  if (!handler)
+    return call->refuse(fmt::format(
+        "this API and version is not served here, only v{} to v{}. The client {:?} is too {}; see "
+        "docs/reference/clients.md",
+        api.min, api.max, header.client_id.value_or("").substr(0, 100), header.api_version < api.min ? "old" : "new"));
   handler(std::move(call));
   // The client would keep asking this node while it has a connection. It gets a moment to learn of the others.
   if (api.key == kafka::ApiKey::metadata && context_->broker.cluster(caller_).is_sidelined(context_->broker.self()))

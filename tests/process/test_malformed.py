@@ -89,6 +89,7 @@ class Malformed(BrokerTest):
         self.refused(wire.request(-1, 0), "api -1")
         self.refused(wire.request(wire.METADATA, 99, tags=b"\0"), "Metadata v99")
         self.refused(wire.request(wire.METADATA, -1), "Metadata v-1")
+        self.refused(wire.request(wire.FETCH, 2), "Fetch v2", "The client \"", "is too old")
         self.refused(wire.request(wire.FETCH, 3), "Fetch v3")
         self.refused(wire.request(4, 0), "v0")
 
