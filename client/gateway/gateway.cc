@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "client/gateway/nats/port.h"
 #include "client/gateway/otlp/receiver.h"
 #include "client/gateway/outcomes/outcomes.h"
 #include "client/gateway/presence.h"
@@ -22,10 +23,12 @@ class WiredGateway final : public Gateway {
     next_look_.set(kLookEvery);
     definitions_.show_rows_to([this](const sluice_config::KeyChanges& told) { items_.take(told); });
     if (!context_.options.otlp_listen.empty()) otlp_.emplace(desk_, admission_, users_, cut_off_);
+    const auto started = [this] {
+      if (may_run()) check_readiness();
+    };
     if (!context_.options.registry.listen.empty())
-      registry_ = registry::Registry::make(desk_, admission_, users_, [this] {
-        if (may_run()) check_readiness();
-      });
+      registry_ = registry::Registry::make(desk_, admission_, users_, started);
+    if (!context_.options.nats.listen.empty()) nats_ = nats::Port::make(desk_, admission_, users_, server_, started);
   }
 
   void serve(web::Exchange& exchange) override {
@@ -42,12 +45,16 @@ class WiredGateway final : public Gateway {
   }
   void serve_otlp(web::Exchange& exchange) override { otlp_->serve(exchange); }
   void serve_registry(web::Exchange& exchange) override { registry_->serve(exchange); }
+  void serve_nats(web::StreamPtr stream, nats::Listening& at) override {
+    if (is_ready()) nats_->accept(std::move(stream), at);
+  }
+  std::size_t nats_connections() const override { return nats_ ? nats_->connections() : 0; }
 
   bool is_ready() const override { return is_ready_ && !is_administrator_; }
 
   Figures figures() override {
     Figures all = presence_.figures();
-    all.connections = server_.connections();
+    all.connections = server_.connections() + nats_connections();
     all.dropped_log_records = desk_.log.topic().dropped_records();
     all.shed_connections = server_.shed_connections();
     all.routes = routes_.figures();
@@ -57,25 +64,29 @@ class WiredGateway final : public Gateway {
     all.otlp_listen = context_.options.otlp_listen;
     if (otlp_) all.otlp = otlp_->figures();
     if (registry_) registry_->add_figures(all);
+    if (nats_) all.nats = nats_->figures();
     return all;
   }
 
   void drain() override {
     webhooks_.drain();
+    if (nats_) nats_->drain();
     presence_.enter(Presence::State::draining);
   }
   bool is_posting() const override { return webhooks_.is_posting(); }
   void end_streams(Nanos within) override {
     streams_end_within_ = within;
+    if (nats_) nats_->end_connections(within);
     for (Visit& visit : visits_) plan_end(visit);
   }
   void finish() override {
+    if (nats_) nats_->finish();
     desk_.meter.write();
     presence_.enter(Presence::State::stopped);
   }
   bool is_settled() const override {
     return desk_.meter.is_settled() && desk_.log.topic().is_settled() && presence_.is_settled() &&
-           webhooks_.is_settled();
+           webhooks_.is_settled() && (!nats_ || nats_->is_settled());
   }
   UsageRecords unstored_usage() const override { return desk_.meter.unstored(); }
 
@@ -116,6 +127,7 @@ class WiredGateway final : public Gateway {
     knows_own_roles_ = false;
     ask_for_own_roles();
     for (Visit& visit : visits_) admission_.review(visit);
+    if (nats_) nats_->review_users();
     check_readiness();
   }
 
@@ -149,7 +161,7 @@ class WiredGateway final : public Gateway {
 
   void check_readiness() {
     if (is_ready_ || !definitions_.has_rows() || !(users_.has_rows() || users_.is_refused())) return;
-    if (registry_ && !registry_->has_started()) return;
+    if ((registry_ && !registry_->has_started()) || (nats_ && !nats_->has_started())) return;
     is_ready_ = true;
     if (context_.options.access_log) desk_.log.open();
     presence_.enter(Presence::State::up);
@@ -201,6 +213,7 @@ class WiredGateway final : public Gateway {
   ProblemSlot cut_off_{context_.problems};
   std::optional<otlp::Receiver> otlp_;
   std::unique_ptr<registry::Registry> registry_;
+  std::unique_ptr<nats::Port> nats_;
   Deadline next_look_{context_.clock, [this] { look(); }};
   Lifetime life_;
 };

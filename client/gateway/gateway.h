@@ -13,6 +13,10 @@
 
 namespace sluice::gateway {
 
+namespace nats {
+struct Listening;
+}
+
 class Gateway : public web::Handler {
  public:
   struct Events {
@@ -29,16 +33,19 @@ class Gateway : public web::Handler {
   virtual void serve_otlp(web::Exchange& exchange) = 0;
   /// Only while it is ready, and only with RegistryOptions::listen.
   virtual void serve_registry(web::Exchange& exchange) = 0;
+  /// Only with NatsOptions::listen.
+  virtual void serve_nats(web::StreamPtr stream, nats::Listening& at) = 0;
+  virtual std::size_t nats_connections() const = 0;
 
   virtual bool is_ready() const = 0;
   virtual Figures figures() = 0;
 
   // The steps of an orderly end.
-  /// Tells the broker that this instance drains, and takes no more jobs of webhooks.
+  /// Tells the broker that this instance drains, and takes no more jobs.
   virtual void drain() = 0;
   /// Whether a webhook waits for its receiver.
   virtual bool is_posting() const = 0;
-  /// Ends streams and tunnels at random times, so that their clients do not all connect again at once.
+  /// Ends streams, tunnels and connections of NATS at random times, so that their clients do not all connect again at once.
   virtual void end_streams(Nanos within) = 0;
   /// After the server's close: writes the last totals and figures.
   virtual void finish() = 0;

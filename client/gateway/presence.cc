@@ -48,7 +48,9 @@ void Presence::enter(State state) {
 void Presence::register_instance() {
   if (state_ != State::up) return;
   RegisterOptions instance{.name = context_.options.names.set, .version = kVersion, .id = id_};
-  const auto& urls = context_.options.listen.empty() ? context_.options.registry.listen : context_.options.listen;
+  std::vector<std::string> urls =
+      context_.options.listen.empty() ? context_.options.registry.listen : context_.options.listen;
+  for (const std::string& url : context_.options.nats.listen) urls.push_back("http" + url.substr(url.find(':')));
   if (const auto url = web::parse_url(urls.empty() ? "" : urls.front())) {
     instance.port = url->port;
     if (url->host != "0.0.0.0" && url->host != "::") instance.host = url->host;

@@ -16,7 +16,15 @@ bool is_name(std::string_view text, std::string_view signs, std::size_t most) {
   });
 }
 
+bool is_of_gateways(std::string_view name) { return same_word(name.substr(0, kDefaultName.size()), kDefaultName); }
+
 }  // namespace
+
+bool is_own_topic(std::string_view name) {
+  if (name.starts_with('_'))
+    return name.starts_with("__") || find_word(kReservedTopics, name) != std::end(kReservedTopics);
+  return name.starts_with("otlp_") || name.starts_with("objects.") || is_of_gateways(name);
+}
 
 base::Result<void> check_set_name(std::string_view name) {
   if (name == kDefaultName || (name.starts_with("sluice-gateway-") && !name.ends_with('-') && is_name(name, "-_", 63) &&
@@ -41,9 +49,7 @@ base::Result<void> check_target_name(std::string_view what, std::string_view nam
   if (!is_name(name, "-_.", 249))
     return fail(Errc::invalid_argument,
                 fmt::format("{} is not the name of one {}. Use letters, digits, '-', '_' and '.'", quote(name), what));
-  const bool is_internal = name.starts_with("__") || find_word(kReservedTopics, name) != std::end(kReservedTopics) ||
-                           name.starts_with("otlp_") || name.starts_with("objects.");
-  if (lower_cased(name).starts_with(kDefaultName) || (what == "topic" && is_internal))
+  if (what == "topic" ? is_own_topic(name) : is_of_gateways(name))
     return fail(Errc::invalid_argument,
                 fmt::format("the {0} {1} belongs to Sluice itself, so a gateway does not open it. Choose another {0}",
                             what, quote(name)));

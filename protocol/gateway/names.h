@@ -21,6 +21,7 @@ struct Names {
   std::string webhook_keys() const { return set + "/webhook/"; }
   std::string queue_of(const std::string& webhook) const { return set + ".webhook." + webhook; }
   std::string access_topic() const { return set + ".access"; }
+  std::string bus_topic() const { return set + ".nats"; }
   std::string counts_topic() const { return set + ".counts"; }
   std::string figures_topic() const { return set + ".figures"; }
   std::string problems_topic() const { return set + ".problems"; }
@@ -30,6 +31,11 @@ struct Names {
   /// The end of a command of `sluice gateway` that concerns this set.
   std::string flag() const { return set == kDefaultName ? "" : " --name " + set; }
 };
+
+/// Whether a set of gateways passes the messages of NATS' clients through this topic.
+inline bool is_bus_topic(std::string_view name) { return name.starts_with(kDefaultName) && name.ends_with(".nats"); }
+/// Whether the name belongs to the broker, to buckets, to telemetry or to gateways.
+bool is_own_topic(std::string_view name);
 
 // Errors: invalid_argument.
 base::Result<void> check_set_name(std::string_view name);

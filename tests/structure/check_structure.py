@@ -53,7 +53,7 @@ PARTS = {
                    ["objects", "queues", "services", "traces"], ["auth", "images", "logs", "mesh", "rollout", "run", "topics"],
                    ["gateway"], ["backup", "cluster"], ["apply"], ["sandbox"], ["completion"], ["table", "main"]],
     "client/gateway": [["definitions", "exports"], ["base"], ["alerts", "logins"], ["metering"], ["visits"], ["targets", "streams"], ["webhooks"],
-                       ["routing", "presence"], ["otlp", "outcomes", "registry"], ["gateway"], ["program"]],
+                       ["routing", "presence"], ["nats", "otlp", "outcomes", "registry"], ["gateway"], ["program"]],
 }
 PART_LEVEL = {f"{folder}/{part}": level for folder, order in PARTS.items() for level, parts in enumerate(order) for part in parts}
 ALONE = {"raft.h": "broker/raft", "asio.hpp": "protocol/transport/net", "asio/": "protocol/transport/net", "liburing.h": "storage/io",

@@ -6,6 +6,7 @@
 #include "broker/core/cluster/cluster_view.h"
 #include "broker/core/tables/tables.h"
 #include "protocol/base/words.h"
+#include "protocol/gateway/names.h"
 #include "protocol/platform/label.h"
 
 namespace sluice::broker {
@@ -116,6 +117,9 @@ Operations Access::look_up(Resource resource, std::string_view name) const {
   } else {
     for (const auto& set : sets_) verdict.add(set->verdict(resource, name));
   }
+  if (resource == Resource::topic && gateway::is_bus_topic(name) &&
+      !allows({Resource::cluster, Operation::cluster_action}, kClusterName))
+    verdict.allowed &= operation_bits(Operation::describe, Operation::describe_configs);
   return resource == Resource::service ? operations_on_service(verdict) : verdict.allowed & ~verdict.denied;
 }
 

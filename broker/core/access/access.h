@@ -6,6 +6,7 @@
 //
 // The broker's own topics are an exception. Only rules that name them apply, and describe on the cluster allows reading.
 // The topic `_config` follows the rules for keys instead of describe on the cluster.
+// The bus of NATS' clients has the messages of all users, so only gateways may do more than describe it.
 // Describe on a service allows look-ups. Call or serve implies it, and a deny of call ends it.
 // Pure. Thread safety: one thread, because an Access remembers the last name.
 #pragma once

@@ -9,6 +9,7 @@
 #include "broker/core/registry/instance.h"
 #include "protocol/base/shell_word.h"
 #include "protocol/base/utf8.h"
+#include "protocol/gateway/names.h"
 #include "protocol/platform/bucket_names.h"
 #include "protocol/platform/image_rights.h"
 
@@ -112,6 +113,9 @@ std::string command_for(const Denial& denial, const Access& access, std::string_
   }
   if (const std::string_view service = service_of_denied_layer(denial); is_prefix && !service.empty())
     return fmt::format("sluice auth allow {} {}", who, rights_text({Resource::service, Operation::serve}, service));
+  if (denial.right.resource == Resource::topic && gateway::is_bus_topic(name))
+    return fmt::format("sluice auth allow {} --gateway {}", who,
+                       shell_word(std::string(name.substr(0, name.find('.')))));
   // A registry would meet one denial after another.
   if (const auto part = bucket_of_topic(name); part && part->bucket == kImageBucket &&
                                                denial.right.resource == Resource::topic &&

@@ -52,6 +52,7 @@ std::optional<Grants> RightsFlags::grants(const Session& session) const {
       session.misused(sound.error().message, "`sluice auth allow --help` explains the rights");
       return std::nullopt;
     }
+    if (const std::string doubt = doubt_about(grant); !doubt.empty()) session.note("warning: " + doubt);
   }
   return all;
 }

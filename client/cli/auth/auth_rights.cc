@@ -20,6 +20,15 @@ using GrantKind = Grant::Kind;
 
 constexpr std::size_t kMostGrantBytes = 1'000, kMostRepositoryGrantBytes = 255;
 constexpr std::string_view kSettingKeys = "config/";
+constexpr std::string_view kFormOfTopics =
+    "a topic's name has letters, digits, '.', '_' and '-'; repeat the option for several topics";
+constexpr std::string_view kFormOfServices =
+    "a service's name has letters, digits, '_', '-', '.', ':' and '#'; repeat the option for several services";
+
+bool has_only_signs(std::string_view name, std::string_view signs) {
+  return std::ranges::all_of(
+      name, [&](char c) { return std::isalnum(static_cast<unsigned char>(c)) || signs.find(c) != signs.npos; });
+}
 
 struct RuleName {
   std::string text;
@@ -177,6 +186,14 @@ std::string grant_text(const Grant& grant) {
          (grant.kind == GrantKind::monitor ? "" : " " + shell_word(visible(grant.name)));
 }
 
+std::string doubt_about(const Grant& grant) {
+  const bool of_topic = grant.kind == GrantKind::produce || grant.kind == GrantKind::consume;
+  if (!of_topic && grant.kind != GrantKind::serve && grant.kind != GrantKind::call) return {};
+  if (has_only_signs(grant.name, of_topic ? "._->" : "_-.:#>")) return {};
+  return fmt::format("{} counts only for NATS' clients, because no {} can have that name", grant_text(grant),
+                     of_topic ? "topic" : "service");
+}
+
 Result<void> check_grant(const Grant& grant) {
   if (grant.kind == GrantKind::monitor) return {};
   const auto wrong = [&](std::string_view why) {
@@ -193,16 +210,12 @@ Result<void> check_grant(const Grant& grant) {
     return wrong(fmt::format(
         "the only wildcard is > at the end: '{0}>' means all names that begin with '{0}', and '>' all names",
         is_for_images(grant.kind) ? "shop/" : "shop."));
-  const auto has_only = [&](std::string_view signs) {
-    return std::ranges::all_of(
-        stem, [&](char c) { return std::isalnum(static_cast<unsigned char>(c)) || signs.find(c) != signs.npos; });
-  };
-  if ((grant.kind == GrantKind::produce || grant.kind == GrantKind::consume) && !has_only("._-"))
-    return wrong("a topic's name has letters, digits, '.', '_' and '-'; repeat the option for several topics");
-  if ((grant.kind == GrantKind::serve || grant.kind == GrantKind::call || grant.kind == GrantKind::configure) &&
-      !has_only("_-.:#"))
-    return wrong(
-        "a service's name has letters, digits, '_', '-', '.', ':' and '#'; repeat the option for several services");
+  const auto has_only = [&](std::string_view signs) { return has_only_signs(stem, signs); };
+  // A subject of NATS has no space, and a list with commas is far more likely than such a subject.
+  if (!doubt_about(grant).empty() && (stem.find(' ') != stem.npos || has_only("_-.,")))
+    return wrong(grant.kind == GrantKind::produce || grant.kind == GrantKind::consume ? kFormOfTopics
+                                                                                      : kFormOfServices);
+  if (grant.kind == GrantKind::configure && !has_only("_-.:#")) return wrong(kFormOfServices);
   if (is_for_images(grant.kind) && (!has_only("._-/") || lower_cased(stem) != stem || stem.starts_with('/') ||
                                     grant.name.ends_with('/') || stem.size() > kMostRepositoryGrantBytes))
     return wrong(fmt::format(

@@ -47,6 +47,8 @@ std::string_view option_of(Grant::Kind kind);
 std::string grant_text(const Grant& grant);
 /// Errors: invalid_argument.
 Result<void> check_grant(const Grant& grant);
+/// Returns a warning for a name that only a subject of NATS can have; empty: there is none.
+std::string doubt_about(const Grant& grant);
 
 /// Converts NAME, User:NAME, User:ISSUER:SUBJECT, Role:NAME or * to a principal. Errors: invalid_argument.
 Result<std::string> principal_of(std::string_view who);

@@ -123,6 +123,38 @@ std::string registries_text(const Session& session, const SetSurvey& survey) {
          "\n";
 }
 
+/// Empty: no gateway serves NATS' clients.
+std::string nats_text(const Session& session, const SetSurvey& survey) {
+  std::vector<std::vector<std::string>> ports, clients;
+  for (const auto& [id, one] : survey.gateways) {
+    const gateway::NatsFigures& nats = one.nats;
+    if (nats.listen.empty()) continue;
+    ports.push_back({visible(fmt::format("{}", fmt::join(nats.listen, " "))), count_text(nats.connections),
+                     count_text(nats.subscriptions), count_text(nats.received), count_text(nats.delivered),
+                     count_text(nats.refusals), refusals_text(nats.drops), refusals_text(nats.closes)});
+    for (const gateway::NatsClients& alike : nats.clients)
+      clients.push_back({text_or_dash(alike.name), text_or_dash(alike.lang), visible(alike.principal), visible(id),
+                         count_text(alike.connections), count_text(alike.subscriptions)});
+  }
+  if (ports.empty()) return {};
+  const bool colour = session.terminal.colour_out;
+  std::string text = table({{"NATS"},
+                            {"CONNECTIONS", true},
+                            {"SUBS", true},
+                            {"RECEIVED", true},
+                            {"DELIVERED", true},
+                            {"REFUSED", true},
+                            {"DROPPED"},
+                            {"CLOSED"}},
+                           std::move(ports), colour) +
+                     "\n";
+  if (!clients.empty())
+    text += table({{"NATS CLIENT"}, {"LANGUAGE"}, {"USER"}, {"GATEWAY"}, {"CONNECTIONS", true}, {"SUBS", true}},
+                  std::move(clients), colour) +
+            "\n";
+  return text;
+}
+
 ordered_json registry_json(const gateway::Figures& figures) {
   return {{"listen", figures.registry_listen},          {"calls", figures.registry.calls},
           {"failed", figures.registry.failed},          {"refusals", figures.registry.refusals},
@@ -135,7 +167,7 @@ std::string survey_text(const GatewaySet& set, const SetSurvey& survey) {
   if (!survey.gateways.empty()) text += gateways_table(set.session, survey) + "\n";
   if (!survey.routes.empty()) text += route_figures_table(set.session, survey) + "\n";
   if (!survey.webhooks.empty()) text += webhooks_table(set.session, survey.webhooks, survey.queues) + "\n";
-  text += otlp_text(set.session, survey) + registries_text(set.session, survey);
+  text += otlp_text(set.session, survey) + registries_text(set.session, survey) + nats_text(set.session, survey);
   if (survey.problems.empty())
     text += survey.gateways.empty() ? fmt::format("No gateway runs. `sluice-gateway{}` starts one.\n", set.names.flag())
                                     : "All is well.\n";
@@ -170,6 +202,7 @@ ordered_json survey_json(const GatewaySet& set, const SetSurvey& survey) {
                                     {"calls_without_route", one.without_route.calls}});
     if (!one.otlp.empty()) json["gateways"].back()["otlp"] = otlp_json(one);
     if (!one.registry_listen.empty()) json["gateways"].back()["registry"] = registry_json(one);
+    if (!one.nats.listen.empty()) json["gateways"].back()["nats"] = ordered_json::parse(encode_figures(one))["nats"];
   }
   for (const auto& [name, route] : survey.routes) {
     const gateway::RouteFigures sum = survey.figures_of_route(name);

@@ -7,6 +7,7 @@
 #include "client/cli/apply/apply.h"
 #include "client/cli/auth/auth.h"
 #include "client/cli/auth/auth_handout.h"
+#include "client/cli/auth/auth_rights.h"
 #include "client/cli/base/errors.h"
 #include "client/cli/sandbox/denial_report.h"
 #include "client/cli/sandbox/sandbox_command.h"
@@ -16,11 +17,12 @@
 namespace sluice::cli {
 namespace {
 
-constexpr char kSandboxAdmin[] = "sluice-sandbox-admin";
+constexpr char kSandboxAdmin[] = "sluice-sandbox-admin", kSandboxGateway[] = "sluice-sandbox-gateway";
 
 struct SandboxOptions {
   std::vector<std::string> files, settings, command;
   std::optional<std::string> user;
+  bool nats = false;
 };
 
 int check_sandbox_flags(const Session& session, const SandboxOptions& given) {
@@ -73,8 +75,38 @@ int add_sandbox_logins(const Session& session, const AuthTable& auth, const std:
   return kDone;
 }
 
+/// Returns the connection line of a new user, who may do all that NATS' clients could ask of a gateway.
+Result<std::string> add_gateway_login(const AuthTable& auth, const std::string& address) {
+  using Kind = Grant::Kind;
+  sasl::SecureRandom random;
+  const std::string secret = sasl::make_secret(random);
+  broker::User user;
+  AuthWrites writes = {{broker::secret_key(kSandboxGateway, 0), secret_row(user, secret, false)}};
+  writes.push_back({broker::user_key(kSandboxGateway), broker::encode_row(user)});
+  Grants grants = {{Kind::gateway, "sluice-gateway"}, {Kind::monitor}};
+  for (const Kind kind : {Kind::produce, Kind::consume, Kind::call, Kind::serve, Kind::group})
+    grants.push_back({kind, ">"});
+  for (const Rule& rule : rules_to_allow(std::string(broker::kUserPrefix) + kSandboxGateway, grants))
+    writes.push_back({broker::rule_key(rule), broker::encode_row(rule)});
+  const auto plan = [&](const AuthRows&) -> Result<AuthWrites> { return writes; };
+  if (const auto written = auth.change({broker::user_key(kSandboxGateway)}, plan, false); !written)
+    return written.error();
+  return handout_line({.user = kSandboxGateway, .secret = secret, .native_address = address});
+}
+
+int open_nats_port(const Session& session, const SandboxServer& node, const AuthTable& auth, SandboxServer& gateway,
+                   SandboxVariables& variables) {
+  const bool is_guarded = variables.contains("SLUICE_SECRET");
+  const Result<std::string> line =
+      is_guarded ? add_gateway_login(auth, node.address("native")) : node.address("native");
+  if (!line) return session.complain("cannot make the gateway's login", line.error());
+  if (!gateway.start_gateway(session, *line)) return kFailed;
+  variables["NATS_URL"] = "nats://" + (is_guarded ? variables.at("SLUICE_SECRET") + "@" : "") + gateway.address("nats");
+  return kDone;
+}
+
 /// Returns the exit status of the sandbox, for that of its command.
-int report_on_sandbox(const Session& session, const SandboxBroker& node, const AuthTable& auth, int status) {
+int report_on_sandbox(const Session& session, const SandboxServer& node, const AuthTable& auth, int status) {
   if (!node.ending()) {
     if (const auto access = auth.status()) {
       for (auto one = access->denials.rbegin(); one != access->denials.rend(); ++one) session.note(denial_report(*one));
@@ -95,14 +127,16 @@ int run_sandbox(Session& session, const SandboxOptions& given) {
   forget_other_brokers();
   std::vector<std::string> settings = given.settings;
   if (user) settings.emplace_back("auth.new_directory=guarded");
-  SandboxBroker node;
-  if (!node.start(session, settings)) return kFailed;
+  SandboxServer node;
+  if (!node.start_broker(session, settings)) return kFailed;
   const auto client = session.connect_to({{node.data_directory()}, "the sandbox", ""}, "sandbox", {}, false);
   if (!client) return session.complain("cannot reach the sandbox's broker", client.error());
   const AuthTable auth(*client, session.timeout());
   SandboxVariables variables = sandbox_variables(node);
   int status = files ? apply_files(session, *client, *files, {.quiet = true, .take_over = true}) : kDone;
   if (status == kDone && user) status = add_sandbox_logins(session, auth, *user, variables);
+  SandboxServer front;
+  if (status == kDone && given.nats) status = open_nats_port(session, node, auth, front, variables);
   if (status != kDone) return status;
   return report_on_sandbox(session, node, auth, run_in_sandbox(session, node, given.command, std::move(variables)));
 }
@@ -134,6 +168,7 @@ Command sandbox_verb(Session& session) {
                  {},
                  Completes::files},
                 {"--as", "USER", "guard the broker, and log in as this user of the file", &given->user},
+                {"--nats", "", "also start a gateway for NATS' clients, which find it in NATS_URL", &given->nats},
                 {"--set", "NAME=VALUE", "a setting of the broker, such as environment=prod; as often as needed",
                  &given->settings}};
   verb.instead = "put -- before the program, so that its flags are not read as ours";

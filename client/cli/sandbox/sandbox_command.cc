@@ -44,7 +44,7 @@ void forget_other_brokers() {
   for (const std::string& name : names) ::unsetenv(name.c_str());
 }
 
-SandboxVariables sandbox_variables(const SandboxBroker& broker) {
+SandboxVariables sandbox_variables(const SandboxServer& broker) {
   SandboxVariables variables = {{"SLUICE_SANDBOX", broker.directory()},
                                 {"SLUICE_BROKER", broker.address("native")},
                                 {"SLUICE_ADMIN_BROKER", broker.data_directory()},
@@ -63,7 +63,7 @@ SandboxVariables sandbox_variables(const SandboxBroker& broker) {
   return variables;
 }
 
-int run_in_sandbox(const Session& session, const SandboxBroker& broker, std::vector<std::string> command,
+int run_in_sandbox(const Session& session, const SandboxServer& broker, std::vector<std::string> command,
                    SandboxVariables variables) {
   const bool is_shell = command.empty();
   if (is_shell) command = sandbox_shell(variables);

@@ -1,7 +1,7 @@
 // The temporary directory of a sandbox. Only its user can enter it.
 // Invariant: a directory is locked from before it gets its mark until its `sluice` has ended. So a directory with
 // the mark and without the lock is abandoned.
-// Owner: SandboxBroker.
+// Owner: SandboxServer.
 #pragma once
 
 #include <sluice/error.h>

@@ -258,6 +258,13 @@ Pending<TopicInfo> Admin::create_topic(TopicSpec spec, Timeout timeout) const {
   return pending;
 }
 
+std::vector<TopicInfo> topics_of(const pb::LayoutReply& reply) {
+  std::vector<TopicInfo> topics;
+  for (const auto& topic : reply.topics()) topics.push_back(to_info(topic));
+  std::ranges::sort(topics, {}, &TopicInfo::name);
+  return topics;
+}
+
 Pending<std::vector<TopicInfo>> Admin::list_topics(std::vector<std::string> names_and_patterns, Timeout timeout) const {
   if (!impl_) return kNoAdmin;
   auto question = std::make_shared<pb::Layout>();
@@ -271,10 +278,7 @@ Pending<std::vector<TopicInfo>> Admin::list_topics(std::vector<std::string> name
   return impl_->ask<std::vector<TopicInfo>, pb::LayoutReply>(
       FrameKind::layout, question, true, timeout, [](const pb::LayoutReply& reply) -> Result<std::vector<TopicInfo>> {
         if (reply.errors_size() != 0) return to_public(reply.errors(0));
-        std::vector<TopicInfo> topics;
-        for (const auto& topic : reply.topics()) topics.push_back(to_info(topic));
-        std::ranges::sort(topics, {}, &TopicInfo::name);
-        return topics;
+        return topics_of(reply);
       });
 }
 

@@ -50,4 +50,7 @@ struct Admin::Impl {
   const std::shared_ptr<Core> core;
 };
 
+/// By name.
+std::vector<TopicInfo> topics_of(const native::pb::LayoutReply& reply);
+
 }  // namespace sluice

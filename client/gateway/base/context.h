@@ -41,6 +41,15 @@ struct RegistryOptions {
   Millis collect_every = std::chrono::hours(1);
 };
 
+/// docs/reference/nats.md lists the limits. Tests make them small.
+struct NatsOptions {
+  std::vector<std::string> listen = {};  ///< URLs; empty: the gateway has no such port
+  std::size_t max_payload_bytes = 1U << 20;
+  std::size_t connections = 50'000, newcomers_of_a_site = 1'000;
+  std::size_t unsent_bytes = 64U << 20, all_unsent_bytes = 256U << 20;
+  std::size_t subscriptions = 200'000, feeds = 999, services = 1'000;
+};
+
 struct Options {
   Names names = {};
   std::string machine = "gateway";            ///< the id of the instance begins with it
@@ -56,6 +65,7 @@ struct Options {
   std::string alerts_id = {};  ///< the other gateways ask for its alerts by this word; empty: it posts none
   RegistryOptions registry = {};
   std::string seat = {};  ///< no other running gateway of this machine and address has it; empty: unknown
+  NatsOptions nats = {};
 };
 
 /// The way from any thread to the loop. It drops work that comes after the loop's end.
@@ -77,6 +87,7 @@ struct Seams {
 struct Clients {
   Client control, publishing, reading, logs;
   Client images = {};  ///< only with a registry
+  Client nats = {};    ///< only with --nats
 };
 
 struct Context {

@@ -12,10 +12,13 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(OtlpFigures, requests, bytes, st
                                                 last_error_ms)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(UnansweredCalls, service, version, waited_ms, calls)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(TransferFigures, active, waiting, bytes_in, bytes_out)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(NatsClients, name, lang, principal, connections, subscriptions)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(NatsFigures, listen, connections, subscriptions, workers, peers,
+                                                clients, received, delivered, stored, refusals, drops, closes)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Figures, gateway, version, state, listen, time_ms, started_ms,
                                                 connections, dropped_log_records, routes, shed_connections,
                                                 without_route, webhooks, otlp_listen, otlp, problems, unanswered,
-                                                registry_listen, registry, transfers, collections)
+                                                registry_listen, registry, transfers, collections, nats)
 
 std::string encode_figures(const Figures& figures) {
   return nlohmann::json(figures).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);

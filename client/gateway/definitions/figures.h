@@ -75,6 +75,23 @@ struct UnansweredCalls {
   std::uint64_t calls = 0;
 };
 
+/// The connections of NATS' clients with one name, language and user.
+struct NatsClients {
+  std::string name = {}, lang = {}, principal = {};
+  std::uint64_t connections = 0, subscriptions = 0;
+};
+
+struct NatsFigures {
+  std::vector<std::string> listen = {};  ///< URLs; empty: the gateway has no such port
+  std::uint64_t connections = 0, subscriptions = 0, workers = 0;
+  std::uint64_t peers = 0;                ///< the other gateways on the bus
+  std::vector<NatsClients> clients = {};  ///< the 100 with the most connections
+  // These count since the gateway's start.
+  std::uint64_t received = 0, delivered = 0, stored = 0;         ///< messages
+  std::uint64_t refusals = 0;                                    ///< of PUB and SUB
+  std::map<std::string, std::uint64_t> drops = {}, closes = {};  ///< messages and connections, by cause
+};
+
 struct Figures {
   std::string gateway = {}, version = {};
   std::string state = {};                ///< starting, up, draining or stopped
@@ -92,6 +109,7 @@ struct Figures {
   RouteFigures registry = {};
   TransferFigures transfers = {};
   std::uint64_t collections = 0;  ///< of the registry's garbage
+  NatsFigures nats = {};
 };
 
 std::string encode_figures(const Figures& figures);

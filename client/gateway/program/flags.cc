@@ -39,21 +39,23 @@ Take into_addresses(std::vector<broker::HostPort>& list) {
     return broker::parse_host_port(value).map([&](const broker::HostPort& one) { list.push_back(one); });
   };
 }
-/// A host without a port gets the usual ports of OTLP, for HTTP and for gRPC.
-Take into_otlp_addresses(std::vector<broker::HostPort>& list) {
-  return [add = into_addresses(list)](const std::string& value) -> base::Result<void> {
+/// A host without a port gets each of `ports`.
+Take into_hosts(std::vector<broker::HostPort>& list, const std::vector<int>& ports) {
+  return [add = into_addresses(list), ports](const std::string& value) -> base::Result<void> {
     if (value.find_first_not_of("0123456789") == std::string::npos || value.find('/') != std::string::npos)
-      return fail(Errc::config,
-                  quote(value) + " is no host. Write one such as 127.0.0.1, or 127.0.0.1:4318 for one port");
+      return fail(Errc::config, fmt::format("{} is no host. Write one such as 127.0.0.1, or 127.0.0.1:{} for one port",
+                                            quote(value), ports.front()));
     if (value.find(':') != std::string::npos && !value.ends_with(']')) return add(value);
-    return add(value + ":4318").and_then([&] { return add(value + ":4317"); });
+    for (const int port : ports)
+      if (auto added = add(fmt::format("{}:{}", value, port)); !added) return added;
+    return {};
   };
 }
-Take into_request_size(std::size_t& size_bytes) {
-  return [&size_bytes](const std::string& value) -> base::Result<void> {
+Take into_size(std::size_t& size_bytes, const char* least, const char* most) {
+  return [=, &size_bytes](const std::string& value) -> base::Result<void> {
     size_bytes = parse_size_bytes(value).value_or(0);
-    if (size_bytes >= 1U << 20 && size_bytes <= 200U << 20) return {};
-    return fail(Errc::config, quote(value) + " is no size from 1MiB to 200MiB");
+    if (size_bytes >= parse_size_bytes(least) && size_bytes <= parse_size_bytes(most)) return {};
+    return fail(Errc::config, fmt::format("{} is no size from {} to {}", quote(value), least, most));
   };
 }
 /// The first use replaces the default.
@@ -143,10 +145,14 @@ std::vector<FlagRow> rows_of(Flags& flags, std::string& broker) {
        into_addresses(flags.admin_listen)},
       {"--otlp", "HOST[:PORT]",
        "takes OpenTelemetry's logs, spans and metrics at the ports 4318 and 4317, or at PORT; may be repeated [none]",
-       into_otlp_addresses(flags.otlp)},
+       into_hosts(flags.otlp, {4318, 4317})},
       {"--otlp-max-request", "SIZE",
        "the largest export request, unpacked; all together take up to 10 times that of memory [64MiB]",
-       into_request_size(options.bounds.otlp_request_bytes)},
+       into_size(options.bounds.otlp_request_bytes, "1MiB", "200MiB")},
+      {"--nats", "HOST[:PORT]", "serves the clients of core NATS at the port 4222, or at PORT; may be repeated [none]",
+       into_hosts(flags.nats, {4222})},
+      {"--nats-max-payload", "SIZE", "the largest message of NATS' clients, up to 8MiB [1MiB]",
+       into_size(options.nats.max_payload_bytes, "1KiB", "8MiB")},
       {"--registry", "HOST:PORT", "serves a registry of images, for docker, podman and helm; may be repeated [none]",
        into_addresses(flags.registry)},
       {"--movable-tags", "PATTERNS", "the only tags that a push may move; '' for none [latest,sha256-*,*cache]",
@@ -194,7 +200,8 @@ std::vector<FlagRow> rows_of(Flags& flags, std::string& broker) {
       {"--log-level", "LEVEL", "debug, info, warn, error or off [info]", into_level(flags.log_level)}};
 }
 
-constexpr const char* kSummary = "routes callers of HTTP to the services, topics and requests of a Sluice broker";
+constexpr const char* kSummary =
+    "routes callers of HTTP and NATS to the services, topics and requests of a Sluice broker";
 constexpr const char* kMore =
     "The gateway keeps no state of its own. `sluice gateway` changes its routes and webhooks, and shows its status. "
     "The exit status is 2 for a wrong flag or login, 3 for an address in use, and 1 for another failure.";
@@ -238,7 +245,7 @@ base::Result<std::optional<Flags>> completed(Flags flags, std::string_view broke
   if (flags.brokers.empty()) flags.brokers = ClientOptions().brokers;
   if (flags.listen.empty() && flags.client_cert_listen.empty()) {
     flags.listen = {{"127.0.0.1", 8000}};
-    flags.needs_listen = flags.registry.empty();
+    flags.needs_listen = flags.registry.empty() && flags.nats.empty();
   }
   if (flags.options.registry.collect_every < Millis(100))
     return fail(Errc::config, "--collect-every must be at least 100ms");

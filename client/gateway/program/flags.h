@@ -17,8 +17,8 @@ struct Flags {
   alerts::Settings alerts;
   std::vector<std::string> brokers;
   std::string cache_dir;
-  std::vector<broker::HostPort> listen, client_cert_listen, admin_listen, otlp, registry;
-  bool needs_listen = true;  ///< false: `listen` is the default of a registry, and another program may have that port
+  std::vector<broker::HostPort> listen, client_cert_listen, admin_listen, otlp, registry, nats;
+  bool needs_listen = true;  ///< false: `listen` is only the default, and another program may have that port
   std::vector<std::string> tls_certs, tls_keys;  ///< in pairs
   bool reuse_port = false;
   std::size_t max_connections = 50'000, max_address_connections = 1'000;

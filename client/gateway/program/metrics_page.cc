@@ -71,6 +71,19 @@ std::string metrics_page(const Figures& figures, const alerts::Counts& alerts) {
     add("registry_pulled_bytes_total", "Sent bytes of blobs and manifests.", figures.transfers.bytes_out);
     add("registry_collections_total", "Finished collections of garbage.", figures.collections);
   }
+  if (const NatsFigures& nats = figures.nats; !nats.listen.empty()) {
+    add("nats_connections", "Open connections of NATS' clients.", nats.connections);
+    add("nats_subscriptions", "Their subscriptions, with those of workers.", nats.subscriptions);
+    add("nats_workers", "Subscriptions that work on a queue.", nats.workers);
+    add("nats_peers", "The other gateways that this one hears on the bus.", nats.peers);
+    add("nats_received_total", "Messages that clients have published.", nats.received);
+    add("nats_delivered_total", "Messages for clients, once for each subscription.", nats.delivered);
+    add("nats_stored_total", "Messages that have become records.", nats.stored);
+    add("nats_refusals_total", "Publishes and subscriptions that got a permissions violation.", nats.refusals);
+    for (const auto& [cause, count] : nats.drops) add("nats_drops_total", "Lost messages.", count, {{"cause", cause}});
+    for (const auto& [cause, count] : nats.closes)
+      add("nats_closes_total", "Connections that the gateway has ended.", count, {{"cause", cause}});
+  }
   std::map<std::string, int> problems;
   for (const Problem& problem : figures.problems) ++problems[problem.code];
   for (const auto& [code, count] : problems) add("problems", "Present problems.", count, {{"code", code}});

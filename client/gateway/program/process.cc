@@ -12,6 +12,14 @@
 #include "protocol/transport/process/service_manager.h"
 
 namespace sluice::gateway {
+namespace {
+
+web::BeginTls beginning_of(broker::TlsServer* tls) {
+  if (tls == nullptr) return {};
+  return [tls](web::StreamPtr& stream, ByteSpan received) { return tls->upgrade(stream, received); };
+}
+
+}  // namespace
 
 Process::Process(Flags flags, std::shared_ptr<CertificateFiles> certificates)
     : flags_(std::move(flags)),
@@ -38,41 +46,63 @@ base::Result<void> Process::listen() {
     if (auto done = listen_at(address, "otlp", otlp_front_, tls_ ? &*tls_ : nullptr); !done) return done;
   for (const auto& address : flags_.registry)
     if (auto done = listen_at(address, "registry", registry_front_, tls_ ? &*tls_ : nullptr); !done) return done;
+  for (const auto& address : flags_.nats)
+    if (auto done = listen_for_nats(address); !done) return done;
   for (const auto& address : flags_.admin_listen)
     if (auto done = listen_at(address, "admin-listen", admin_pages_, nullptr); !done) return done;
   flags_.options.seat = take_seat(flags_.options.listen.empty() ? "" : flags_.options.listen.front());
   return {};
 }
 
-base::Result<void> Process::listen_at(const broker::HostPort& address, std::string_view label, web::Handler& handler,
-                                      broker::TlsServer* tls) {
-  const bool is_for_callers = &handler != &admin_pages_;
+base::Result<std::unique_ptr<broker::Listener>> Process::bind(const broker::HostPort& address, std::string_view label,
+                                                              std::vector<std::string>* urls, const char* scheme) {
   auto listener = broker::listen_tcp(loop_->events, {.host = address.host,
                                                      .port = address.port,
-                                                     .reuse_port = flags_.reuse_port && is_for_callers,
+                                                     .reuse_port = flags_.reuse_port && urls != nullptr,
                                                      .backlog = 4'096});
   if (!listener) return fail(fmt::format("--{}", label), listener.error());
   const std::string place =
       broker::host_port_text(address.host.empty() ? "0.0.0.0" : address.host, (*listener)->port());
   ready_line_ += fmt::format(" {}={}", label, place);
   log_info("--{} is at {}", label, place);
+  if (urls != nullptr) urls->push_back(scheme + place);
+  return std::move(*listener);
+}
+
+base::Result<void> Process::listen_at(const broker::HostPort& address, std::string_view label, web::Handler& handler,
+                                      broker::TlsServer* tls) {
+  const bool is_for_callers = &handler != &admin_pages_;
   auto& urls = &handler == &otlp_front_       ? flags_.options.otlp_listen
                : &handler == &registry_front_ ? flags_.options.registry.listen
                                               : flags_.options.listen;
-  if (is_for_callers) urls.push_back((tls != nullptr ? "https://" : "http://") + place);
-  web::BeginTls begin_tls;
-  if (tls != nullptr)
-    begin_tls = [tls](web::StreamPtr& stream, ByteSpan received) { return tls->upgrade(stream, received); };
+  auto listener = bind(address, label, is_for_callers ? &urls : nullptr, tls != nullptr ? "https://" : "http://");
+  if (!listener) return fail(listener.error());
   if (is_for_callers)
-    unopened_.push_back({std::move(*listener), std::move(begin_tls), &handler});
+    unopened_.push_back({std::move(*listener), beginning_of(tls), &handler});
   else
     admin_server_.listen(std::move(*listener));
+  return {};
+}
+
+base::Result<void> Process::listen_for_nats(const broker::HostPort& address) {
+  NatsOptions& options = flags_.options.nats;
+  options.connections = flags_.max_connections;
+  options.newcomers_of_a_site = flags_.max_address_connections;
+  auto listener = bind(address, "nats", &options.listen, tls_ ? "tls://" : "nats://");
+  if (!listener) return fail(listener.error());
+  nats_ports_.push_back(
+      {{(*listener)->host(), (*listener)->port(), beginning_of(tls_ ? &*tls_ : nullptr)}, std::move(*listener)});
   return {};
 }
 
 void Process::open_ports() {
   for (auto& [listener, begin_tls, handler] : std::exchange(unopened_, {}))
     server_.listen(std::move(listener), std::move(begin_tls), handler);
+  for (NatsPort& port : nats_ports_)
+    if (port.listener && !std::exchange(port.is_open, true))
+      port.listener->start([this, &port](web::StreamPtr stream) {
+        if (front_.gateway) front_.gateway->serve_nats(std::move(stream), port);
+      });
 }
 
 base::Result<void> Process::run() {
@@ -82,6 +112,7 @@ base::Result<void> Process::run() {
                                                        {&clients_.reading, "reading"},
                                                        {&clients_.logs, "logs"}};
   if (!flags_.registry.empty()) jobs.emplace_back(&clients_.images, "images");
+  if (!flags_.nats.empty()) jobs.emplace_back(&clients_.nats, "nats");
   begin_alerts();
   missing_clients_ = static_cast<int>(jobs.size());
   for (const auto& [client, job] : jobs) connect(*client, job);
@@ -191,19 +222,21 @@ void Process::enter(State state, Nanos longest) {
 void Process::step_towards_end() {
   Gateway& gateway = *front_.gateway;
   const bool is_over = loop_->events.steady() >= state_ends_;
+  const std::size_t connections = server_.connections() + gateway.nats_connections();
   next_step_.set(Millis(20));
   if (state_ == State::draining && is_over) {
     unopened_.clear();
+    for (NatsPort& port : nats_ports_) port.listener.reset();
     server_.wind_down();
     // A thousand clients a second are no burden for the other gateways.
-    gateway.end_streams(std::min<Nanos>(flags_.stop_timeout * 3 / 4, Millis(2'000 + server_.connections())));
+    gateway.end_streams(std::min<Nanos>(flags_.stop_timeout * 3 / 4, Millis(2'000 + connections)));
     enter(State::winding_down, flags_.stop_timeout);
-  } else if (state_ == State::winding_down && (is_over || (server_.connections() == 0 && !gateway.is_posting()))) {
+  } else if (state_ == State::winding_down && (is_over || (connections == 0 && !gateway.is_posting()))) {
     server_.close();
     gateway.finish();
     enter(State::finishing, with_patience(std::chrono::seconds(2)));
   } else if (state_ == State::finishing && (is_over || gateway.is_settled())) {
-    if (!gateway.is_settled()) log_warn("the broker has not taken the last access records or outcomes of webhooks");
+    if (!gateway.is_settled()) log_warn("the broker has not taken the last records or outcomes of jobs");
     loop_->events.stop();
   }
 }

@@ -12,6 +12,7 @@
 
 #include "client/gateway/alerts/alerter.h"
 #include "client/gateway/gateway.h"
+#include "client/gateway/nats/port.h"
 #include "client/gateway/program/certificate_files.h"
 #include "client/gateway/program/flags.h"
 #include "client/gateway/visits/refusal.h"
@@ -64,6 +65,10 @@ class Process {
     web::BeginTls begin_tls;
     web::Handler* handler;
   };
+  struct NatsPort : nats::Listening {
+    std::unique_ptr<broker::Listener> listener;
+    bool is_open = false;
+  };
   struct AdminPages final : web::Handler {
     explicit AdminPages(Process& of) : process(of) {}
     void serve(web::Exchange& exchange) override;
@@ -71,6 +76,10 @@ class Process {
     Process& process;
   };
 
+  /// Adds the port to the ready line. With `urls` it is for callers, and is added there behind `scheme`.
+  base::Result<std::unique_ptr<broker::Listener>> bind(const broker::HostPort& address, std::string_view label,
+                                                       std::vector<std::string>* urls, const char* scheme);
+  base::Result<void> listen_for_nats(const broker::HostPort& address);
   base::Result<void> listen_at(const broker::HostPort& address, std::string_view label, web::Handler& handler,
                                broker::TlsServer* tls);
   void open_ports();
@@ -91,6 +100,7 @@ class Process {
   ProblemSlot no_broker_{problems_};
   Clients clients_;
   int missing_clients_ = 0;
+  std::deque<NatsPort> nats_ports_;
   Front front_;
   SideFront otlp_front_, registry_front_;
   std::unique_ptr<alerts::Alerter> alerter_;

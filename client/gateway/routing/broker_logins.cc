@@ -5,19 +5,18 @@
 namespace sluice::gateway {
 namespace {
 
-/// As broker::Login::holder().
+auto stranger(const Refusal& refusal, std::string cause = {}) {
+  return tl::unexpected(Stranger{refusal, std::move(cause)});
+}
+
+}  // namespace
+
 std::string holder_of(const Caller& caller) {
   if (!caller.user.empty()) return caller.user;
   std::string holder = caller.principal.substr(broker::kUserPrefix.size());
   for (const std::string& role : caller.roles) holder.append("\n").append(role);
   return holder;
 }
-
-auto stranger(const Refusal& refusal, std::string cause = {}) {
-  return tl::unexpected(Stranger{refusal, std::move(cause)});
-}
-
-}  // namespace
 
 /// A guarded cluster lacks the row until its first node has written it. So a missing row does not mean that it is open.
 std::optional<bool> BrokerLogins::needs_login() {
@@ -40,19 +39,24 @@ void BrokerLogins::ask_for_policy() {
 }
 
 tl::expected<BrokerLogin, Stranger> BrokerLogins::identify(const web::Exchange& exchange, const Refusal& no_login) {
+  const web::Fields& fields = exchange.request().fields;
+  const Credential credential =
+      credential_in(fields.get("authorization").value_or(""))
+          .value_or(Credential{Credential::Form::bearer, fields.get("x-api-key").value_or("")});
+  return identify(credential, Remote::of(exchange.peer(), fields, desk_.context.options.trusted_proxies).confidential,
+                  no_login);
+}
+
+tl::expected<BrokerLogin, Stranger> BrokerLogins::identify(Credential credential, bool is_confidential,
+                                                           const Refusal& no_login) {
   const std::optional<bool> is_guarded = needs_login();
   if (!is_guarded.has_value() || !admission_.trusts_logins())
     return stranger(refusals::kNoLogins, "the copy of the users is missing, or older than --trust-stale");
   const broker::AuthView& view = desk_.logins.view();
   if (!*is_guarded) return BrokerLogin{nullptr, &view.access_of(broker::Login())};
 
-  const web::Fields& fields = exchange.request().fields;
-  const Credential credential =
-      credential_in(fields.get("authorization").value_or(""))
-          .value_or(Credential{Credential::Form::bearer, fields.get("x-api-key").value_or("")});
   if (credential.text.empty()) return stranger(no_login, "the request has no credential");
-  if (!Remote::of(exchange.peer(), fields, desk_.context.options.trusted_proxies).confidential)
-    return stranger(refusals::kTlsRequired);
+  if (!is_confidential) return stranger(refusals::kTlsRequired);
   const CheckedCaller checked = desk_.logins.check(credential, desk_.context.clock.wall());
   if (!checked) {
     const bool lacks_key = checked.error().kind == broker::CredentialRefusal::Kind::unknown_key;

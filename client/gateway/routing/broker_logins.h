@@ -2,7 +2,7 @@
 // would give.
 //
 // Invariants: without a recent copy of the users, nobody passes. Thread safety: the loop's thread. Owners: the receiver
-// of OTLP, and the registry.
+// of OTLP, the registry, and the NATS port.
 #pragma once
 
 #include <optional>
@@ -23,6 +23,9 @@ struct Stranger {
   std::string cause = {};  ///< only for the operator
 };
 
+/// As broker::Login::holder().
+std::string holder_of(const Caller& caller);
+
 class BrokerLogins {
  public:
   BrokerLogins(Desk& desk, Admission& admission, const FollowedKeys& auth)
@@ -32,10 +35,12 @@ class BrokerLogins {
 
   /// A missing or wrong credential gets `no_login`.
   tl::expected<BrokerLogin, Stranger> identify(const web::Exchange& exchange, const Refusal& no_login);
-
- private:
+  tl::expected<BrokerLogin, Stranger> identify(Credential credential, bool is_confidential, const Refusal& no_login);
   /// nullopt: that is not known yet.
   std::optional<bool> needs_login();
+  bool is_current() const { return auth_.stale_for() == Millis(0); }
+
+ private:
   void ask_for_policy();
 
   Desk& desk_;

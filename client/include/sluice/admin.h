@@ -257,6 +257,21 @@ class Admin {
   /// ordered by name. Errors: unknown_topic (a name does not exist).
   Pending<std::vector<TopicInfo>> list_topics(std::vector<std::string> names_and_patterns = {},
                                               Timeout timeout = {}) const;
+  /// The handle of follow_topics(). The end of its last copy ends the following.
+  class TopicWatch {
+   public:
+    /// An empty handle.
+    TopicWatch() = default;
+
+    struct Impl;
+    explicit TopicWatch(std::shared_ptr<Impl> impl) : impl_(std::move(impl)) {}
+
+   private:
+    std::shared_ptr<Impl> impl_;
+  };
+  /// Calls `changed` with all topics, without their settings: first at once, and then soon after each change of topics
+  /// or leaders. It runs on the library's thread. The following outlasts outages, and no list is older than the one before.
+  [[nodiscard]] TopicWatch follow_topics(Callback<void(const std::vector<TopicInfo>&)> changed) const;
   /// Describes a topic. Errors: unknown_topic.
   Pending<TopicDescription> describe_topic(std::string name, Timeout timeout = {}) const;
   /// Returns the number and size of the records in all topics, or in those that match the names and

@@ -81,7 +81,7 @@ class Events:
 
 
 class Gateway:
-    """`ports` has the port of --registry and of each flag that ends with `listen`. A call's keywords are its headers, with `_` for `-`."""
+    """`ports` has the port of --registry, --nats and of each flag that ends with `listen`. A call's keywords are its headers, with `_` for `-`."""
 
     def __init__(self, test, flags, log_path, before=()):
         self.test, self.log_path = test, log_path
@@ -89,7 +89,7 @@ class Gateway:
             self.process = spawn([*before, gateway_binary(), *flags], log)
         test.addCleanup(self.kill)
         wait_until(lambda: "runs as process" in self.log() or self.process.poll() is not None, "the gateway listens")
-        self.ports = {name: int(port) for name, port in re.findall(r"--(\S*listen|registry) is at \S+:(\d+)", self.log())}
+        self.ports = {name: int(port) for name, port in re.findall(r"--(\S*listen|registry|nats) is at \S+:(\d+)", self.log())}
         self.port = self.ports.get("listen")
 
     def await_ready(self):

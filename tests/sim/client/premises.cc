@@ -70,9 +70,11 @@ SimRuntime& Premises::new_runtime() {
   return *runtimes_.emplace_back(std::make_shared<SimRuntime>(scheduler, network, random.next()));
 }
 
-Client Premises::new_client(std::vector<OwnerId>& owners) {
+Client Premises::new_client(std::vector<OwnerId>& owners, const std::string& user) {
   ClientOptions options{.brokers = {}, .reconnect_most = 1s};
-  for (const auto& node : nodes) options.brokers.push_back(node->host());
+  for (const auto& node : nodes)
+    options.brokers.push_back(user.empty() ? node->host()
+                                           : fmt::format("sluice://{0}:{0}@{1}:4150", user, node->host()));
   std::swap(options.brokers.front(), options.brokers[random.below(nodes.size())]);
   owners.push_back(new_runtime().owner());
   options.log = [owner = owners.back()](LogLevel, std::string_view line) { log_info("client {}: {}", owner, line); };

@@ -21,7 +21,8 @@ class Premises {
   SimRuntime& new_runtime();
   SimRuntime& newest_runtime() { return *runtimes_.back(); }
   /// Adds the client's process to `owners`.
-  Client new_client(std::vector<OwnerId>& owners);
+  /// A user's secret is its name.
+  Client new_client(std::vector<OwnerId>& owners, const std::string& user = {});
 
   void run_for(Nanos time);
   /// Runs until `missing()` returns an empty text. After a limit, that text is a broken promise.

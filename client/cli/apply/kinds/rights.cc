@@ -71,8 +71,10 @@ Rules read_effect(const std::string& principal, const std::vector<Entry>& member
       if (member.truth()) grants.push_back({*kind});
     } else if (kind) {
       for (const Entry& element : member.elements())
-        if (Grant grant{*kind, element.word()}; !grant.name.empty() && element.passes(check_grant(grant)))
+        if (Grant grant{*kind, element.word()}; !grant.name.empty() && element.passes(check_grant(grant))) {
+          if (const std::string doubt = doubt_about(grant); !doubt.empty()) element.warn(doubt);
           grants.push_back(std::move(grant));
+        }
     } else if (member.key == "rules") {
       for (const Entry& element : member.elements()) rules.insert(read_rule(principal, element, deny));
     } else if (member.key == "deny" && !deny) {

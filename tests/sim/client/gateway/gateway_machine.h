@@ -3,6 +3,7 @@
 #pragma once
 
 #include "client/gateway/gateway.h"
+#include "client/gateway/nats/port.h"
 #include "tests/sim/client/gateway/host.h"
 #include "tests/sim/client/gateway/pool_fetcher.h"
 
@@ -24,10 +25,11 @@ class GatewayMachine final : web::Handler {
   void stop();
   void look();
   bool serves() const { return phase_ == Phase::serving && gateway_->is_ready(); }
-  /// Those of the clients `control`, `publishing`, `reading` and `logs`, and that of the loop.
+  /// Those of the clients `control`, `publishing`, `reading`, `logs` and perhaps `nats`, and that of the loop.
   const std::vector<OwnerId>& owners() const { return owners_; }
 
   const int port;
+  nats::Listening nats{"127.0.0.1", port + 100};
   Problems problems;
   Calls calls;          ///< that have reached a ready gateway
   Calls crashed_calls;  ///< those of lives that ended before the broker had their last totals
@@ -47,6 +49,7 @@ class GatewayMachine final : web::Handler {
   Calls calls_of_life_;
   std::vector<OwnerId> owners_;
   std::optional<web::Server> server_;
+  std::unique_ptr<broker::Listener> nats_listener_;
   std::optional<web::Pool> pool_;
   std::optional<web::PoolFetcher> outside_;
   std::unique_ptr<Gateway> gateway_;

@@ -22,6 +22,8 @@ struct SiteOptions {
   std::size_t nodes = 1, gateways = 1;
   Bounds bounds = {};
   Nanos begins_at{0};  ///< behind SimClockOptions::wall_start
+  /// The gateways get NATS ports. The nodes are then guarded.
+  std::optional<NatsOptions> nats = {};
 };
 
 class Site final : public client::sim::Premises {
@@ -36,6 +38,10 @@ class Site final : public client::sim::Premises {
   auto await(Call call) {
     return await_through(call, [](const Error& why) { return is_outage(why) || why.code == ErrorCode::unknown_topic; });
   }
+  /// Writes as the owner of the first node.
+  void write_auth(const std::map<std::string, std::string>& rows);
+  /// The user may do everything with the names that have these prefixes.
+  void add_user(const std::string& name, const std::vector<std::string>& prefixes);
   void create_topic(std::uint32_t partitions);
   /// The route is public, and has the path /NAME.
   void add_route(const std::string& name, Route route);
@@ -45,10 +51,13 @@ class Site final : public client::sim::Premises {
   void call(std::size_t gateway, std::string target, std::string body, std::function<void(const web::Fetched&)> done);
   std::size_t open_calls() const { return calls_.size(); }
 
+  const std::optional<NatsOptions> nats;
   std::vector<std::unique_ptr<GatewayMachine>> gateways;
   std::unique_ptr<web::Pool> pool;  ///< of all callers
 
  private:
+  void guard();
+
   std::vector<std::shared_ptr<Host>> hosts_;
   std::list<std::pair<std::string, web::FetchHandle>> calls_;  ///< with their bodies
 };

@@ -1,4 +1,4 @@
-#include "client/cli/sandbox/sandbox_broker.h"
+#include "client/cli/sandbox/sandbox_server.h"
 
 #include <fmt/format.h>
 #include <poll.h>
@@ -38,12 +38,12 @@ constexpr std::array kSandboxSettings = {"shards=1",
                                          "loop.spin_us=0"};
 
 /// The one beside `sluice` goes first, because it has the same release.
-std::optional<std::string> find_sluiced() {
+std::optional<std::string> find_server(const std::string& program) {
   const char* const path = std::getenv("PATH");
   std::istringstream places(path != nullptr ? path : "");
   std::string place = own_program_directory();
   do {
-    if (!place.empty() && ::access((place + "/sluiced").c_str(), X_OK) == 0) return place + "/sluiced";
+    if (!place.empty() && ::access((place + "/" + program).c_str(), X_OK) == 0) return place + "/" + program;
   } while (std::getline(places, place, ':'));
   return std::nullopt;
 }
@@ -53,7 +53,7 @@ bool becomes_readable(int fd, std::chrono::milliseconds limit) {
   return ::poll(&watched, 1, static_cast<int>(std::max<std::int64_t>(limit.count(), 0))) > 0;
 }
 
-[[noreturn]] void become_sluiced(std::vector<std::string> words, pid_t warden, int output, const std::string& log) {
+[[noreturn]] void become_server(std::vector<std::string> words, pid_t warden, int output, const std::string& log) {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   const agent::Descriptor nothing(::open("/dev/null", O_RDONLY));
   const agent::Descriptor errors(::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND, 0600));
@@ -83,7 +83,7 @@ bool becomes_readable(int fd, std::chrono::milliseconds limit) {
   std::signal(SIGCHLD, [](int) {});  // it only interrupts the wait
   const pid_t warden = ::getpid();
   pid_t broker = ::fork();
-  if (broker == 0) become_sluiced(words, warden, output, directory + kSandboxLog);
+  if (broker == 0) become_server(words, warden, output, directory + kSandboxLog);
   if (broker < 0) ::_exit(kFailed);
   ::dup2(socket, STDIN_FILENO);
   ::closefrom(STDIN_FILENO + 1);
@@ -106,28 +106,57 @@ std::string own_program_directory() {
   return std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path();
 }
 
-SandboxBroker::~SandboxBroker() {
+SandboxServer::~SandboxServer() {
   socket_.reset();
   if (warden_ > 0) ::waitpid(warden_, nullptr, 0);
   if (!directory_.empty()) remove_sandbox_directory(directory_);  // the warden may have been killed
 }
 
-bool SandboxBroker::start(const Session& session, const std::vector<std::string>& settings) {
+std::optional<std::string> SandboxServer::prepare(const Session& session, const std::string& role,
+                                                  const std::string& program) {
+  auto path = find_server(program);
+  if (!path) {
+    session.complain("a sandbox needs the program " + program + ", which is neither beside sluice nor on the PATH",
+                     "install the " + role + "'s package; its service does not have to run");
+    return std::nullopt;
+  }
+  const auto made = make_sandbox_directory(lock_);
+  if (!made) {
+    session.complain(made.error().message, "set TMPDIR to a directory that you may write");
+    return std::nullopt;
+  }
+  directory_ = *made;
+  return path;
+}
+
+bool SandboxServer::start_broker(const Session& session, const std::vector<std::string>& settings) {
+  const auto program = prepare(session, "broker", "sluiced");
+  if (!program) return false;
+  std::vector<std::string> words = {*program, "--data-dir", data_directory()};
+  for (const char* const setting : kSandboxSettings) words.insert(words.end(), {"--set", setting});
+  for (const std::string& setting : settings) words.push_back("--set=" + setting);
+  if (!launch(session, "broker", words)) return false;
+  if (address("native").empty())
+    session.complain("the sandbox's broker has no native address", "do not set native.listen");
+  return !address("native").empty();
+}
+
+bool SandboxServer::start_gateway(const Session& session, const std::string& line) {
+  const auto program = prepare(session, "gateway", "sluice-gateway");
+  if (!program) return false;
+  // Other users can read the arguments of a process.
+  const bool has_secret = line.starts_with("sluice://");
+  if (has_secret) std::ofstream(directory_ + "/line") << line;
+  return launch(session, "gateway",
+                {*program, "--broker", has_secret ? "file:" + directory_ + "/line" : line, "--listen", "127.0.0.1:0",
+                 "--nats", "127.0.0.1:0", "--cache-dir", directory_ + "/cache"});
+}
+
+bool SandboxServer::launch(const Session& session, const std::string& role, const std::vector<std::string>& words) {
   const auto failed = [&](std::string_view problem, std::string_view advice) {
     session.complain(problem, advice);
     return false;
   };
-  const auto program = find_sluiced();
-  if (!program)
-    return failed("a sandbox needs the program sluiced, which is neither beside sluice nor on the PATH",
-                  "install the broker's package; its service does not have to run");
-  const auto made = make_sandbox_directory(lock_);
-  if (!made) return failed(made.error().message, "set TMPDIR to a directory that you may write");
-  directory_ = *made;
-
-  std::vector<std::string> words = {*program, "--data-dir", data_directory()};
-  for (const char* const setting : kSandboxSettings) words.insert(words.end(), {"--set", setting});
-  for (const std::string& setting : settings) words.push_back("--set=" + setting);
   if (std::array<int, 2> ends{};
       output_.open() && ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) == 0) {
     socket_.reset(ends[0]);
@@ -136,20 +165,21 @@ bool SandboxBroker::start(const Session& session, const std::vector<std::string>
     if (warden_ == 0) become_warden(words, directory_, theirs.fd(), output_.write_end.fd());
   }
   if (warden_ < 0)
-    return failed(fmt::format("cannot start the sandbox's broker: {}", std::strerror(errno)),
+    return failed(fmt::format("cannot start the sandbox's {}: {}", role, std::strerror(errno)),
                   "look at the limits of processes and open files");
   output_.write_end.reset();
 
   if (!await_ready_line(session.timeout()))
-    return failed("the sandbox's broker is not ready in time" + end_of_log(), "try again with a longer --timeout");
+    return failed("the sandbox's " + role + " is not ready in time" + end_of_log(),
+                  "try again with a longer --timeout");
   if (!ready_line_.ends_with('\n'))
-    return failed("the sandbox's broker has not started: " + ending(session.timeout()).value_or("it is silent"),
+    return failed("the sandbox's " + role + " has not started: " + ending(session.timeout()).value_or("it is silent"),
                   "correct what its log says; TMPDIR chooses its disk, and --set changes its settings");
-  return !address("native").empty() || failed("the sandbox's broker has no native address", "do not set native.listen");
+  return true;
 }
 
 /// Returns false if the time is over first. The line is incomplete if the broker has ended.
-bool SandboxBroker::await_ready_line(std::chrono::milliseconds limit) {
+bool SandboxServer::await_ready_line(std::chrono::milliseconds limit) {
   constexpr std::size_t kMostLineBytes = 16U << 10;
   const auto end = std::chrono::steady_clock::now() + limit;
   while (!ready_line_.ends_with('\n') && ready_line_.size() < kMostLineBytes) {
@@ -166,21 +196,21 @@ bool SandboxBroker::await_ready_line(std::chrono::milliseconds limit) {
   return true;
 }
 
-std::string SandboxBroker::address(std::string_view listener) const {
+std::string SandboxServer::address(std::string_view listener) const {
   std::istringstream words(ready_line_);
   for (std::string word; words >> word;)
     if (word.starts_with(fmt::format("{}=", listener))) return word.substr(listener.size() + 1);
   return {};
 }
 
-std::optional<std::string> SandboxBroker::ending(std::chrono::milliseconds wait) const {
+std::optional<std::string> SandboxServer::ending(std::chrono::milliseconds wait) const {
   if (!becomes_readable(socket_.fd(), wait)) return std::nullopt;
   int status = 0;
   const bool is_told = ::recv(socket_.fd(), &status, sizeof status, MSG_PEEK) > 0;
   return (is_told ? agent::ending_text(status) : "its parent process has ended") + end_of_log();
 }
 
-std::string SandboxBroker::end_of_log() const {
+std::string SandboxServer::end_of_log() const {
   constexpr std::size_t kShownLines = 20;
   std::ifstream log(directory_ + kSandboxLog);
   std::deque<std::string> lines;
