@@ -2,6 +2,7 @@
 import json
 import re
 import shlex
+import socket
 import urllib.parse
 
 import otlp
@@ -31,7 +32,7 @@ class GatewayPages(GatewayVerbs, test_looks.LooksTest, GatewayTest):
         self.page.sees("service orders everybody 2 0 0", "Role:partner 2 0 2", "'newer' answers 503", "'acme' is paused", without=["hidden"])
         wait_until(lambda: re.search(r"stream shop.clicks everybody .* 2 ?\n", self.page.text()), "two streams are open")
         self.assertEqual(self.page.text().count("answers 503"), 1)
-        self.page.sees("traces 2 0 2 4", "A span has a bad id")
+        self.page.sees("traces 2 0 2 4", "A span has a bad id", without=["NATS"])
         self.check("full-gateways")
         reason = self.logged(route="price")["reason"]
         self.logged(route="orders")
@@ -50,6 +51,19 @@ class GatewayPages(GatewayVerbs, test_looks.LooksTest, GatewayTest):
             gateway.kill()
         self.open("gateways", "has fallen silent", "No gateway is known")
 
+    def test_the_connections_of_nats_clients(self):
+        self.write_figures("older")
+        self.open("gateways")
+        self.page.sees("older up", without=["NATS"])
+        port = self.gateway("--nats", "127.0.0.1:0").ports["nats"]
+        sales, broken = (self.enterContext(socket.create_connection(("127.0.0.1", port))) for _ in range(2))
+        sales.sendall(b'CONNECT {"name":"sales","lang":"python3"}\r\nSUB a 1\r\nSUB * 2\r\n' + b"PUB a 0\r\n\r\n" * 3)
+        broken.sendall(b"CONNECT {}\r\nHELLO\r\n")
+        self.page.sees(f"nats://127.0.0.1:{port} 1 2 3 6 0 - protocol 1", "sales python3")
+        self.check("nats-gateways")
+        sales.close()
+        self.page.sees(f"nats://127.0.0.1:{port} 0 0 3 6", without=["NATS clients"])
+
     def test_sets_long_values_and_old_figures(self):
         other = "sluice-gateway-partners"
         self.verb(f"route add r299 /long --check --name {other}" + "".join(f" --allow partner{nth}" for nth in range(400)))
@@ -66,6 +80,7 @@ class GatewayPages(GatewayVerbs, test_looks.LooksTest, GatewayTest):
         self.put("route/__proto__", "null")
         self.put("webhook/w", json.dumps({"url": "javascript:" + ALL, "topic": ALL}))
         self.write_figures(ALL, version=ALL, state=ALL, listen=[ALL], problems=[{"text": ALL, "advice": ALL}], webhooks={"w": {"last_error": ALL}},
+                           nats={"listen": [ALL], "received": "x", "drops": {ALL: 1}, "clients": [None, {"name": ALL, "lang": ALL, "principal": ALL}]},
                            routes={TAG: {"refusals": {ALL: 1}, "callers": {"__proto__": 2, ALL: 3}}})
         self.write_figures("odd", listen=3, routes={TAG: {"calls": "x", "refusals": None}, "b": None}, problems=[None, {"text": {}}], webhooks=[])
         for view, text in (("gateways", "unreadable"), ("route?name=" + urllib.parse.quote(TAG), "__proto__ 2")):

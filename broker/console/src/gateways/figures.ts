@@ -38,6 +38,7 @@ export interface Gateway {
   routes: Fields;
   webhooks: Fields;
   otlp: Fields;
+  nats: Fields;
   problems: GatewayProblem[];
 }
 
@@ -53,6 +54,7 @@ export const gatewayOf = (id: string, told: Fields): Gateway => ({
   routes: fieldsOf(told.routes),
   webhooks: fieldsOf(told.webhooks),
   otlp: fieldsOf(told.otlp),
+  nats: fieldsOf(told.nats),
   problems: listOf(told.problems).map(fieldsOf).map((one) => ({ text: textOf(one.text), advice: textOf(one.advice), isError: one.is_error !== false })),
 });
 
@@ -117,3 +119,52 @@ export const otlpFigures = (gateways: Gateway[]): SignalFigures[] =>
     const refused = sum(parts.flatMap((one) => Object.values(fieldsOf(one.refusals)).map(amountOf)));
     return { signal, requests: total("requests"), refused, stored: total("stored"), rejected: total("rejected"), lastError: textOf(latest.last_error), lastErrorMs: amountOf(latest.last_error_ms) };
   });
+
+export interface NatsPort {
+  gateway: string;
+  listen: string[];
+  connections: number;
+  subscriptions: number;
+  received: number;
+  delivered: number;
+  refused: number;
+  drops: Counts;
+  closes: Counts;
+}
+
+/** It leaves out the gateways without such a port. */
+export const natsPorts = (gateways: Gateway[]): NatsPort[] =>
+  gateways.map(({ id, nats }) => ({
+    gateway: id,
+    listen: textsOf(nats.listen),
+    connections: amountOf(nats.connections),
+    subscriptions: amountOf(nats.subscriptions),
+    received: amountOf(nats.received),
+    delivered: amountOf(nats.delivered),
+    refused: amountOf(nats.refusals),
+    drops: merged([nats], "drops"),
+    closes: merged([nats], "closes"),
+  })).filter(({ listen }) => listen.length > 0);
+
+/** The connections to one gateway that have the same name, language and user. */
+export interface NatsClients {
+  key: string;
+  gateway: string;
+  name: string;
+  language: string;
+  principal: string;
+  connections: number;
+  subscriptions: number;
+}
+
+/** Those with the most connections come first. */
+export const natsClients = (gateways: Gateway[]): NatsClients[] =>
+  gateways.flatMap(({ id, nats }) => listOf(nats.clients).map(fieldsOf).map((one, nth) => ({
+    key: `${nth} ${id}`,
+    gateway: id,
+    name: textOf(one.name),
+    language: textOf(one.lang),
+    principal: textOf(one.principal),
+    connections: amountOf(one.connections),
+    subscriptions: amountOf(one.subscriptions),
+  }))).sort((one, other) => other.connections - one.connections);

@@ -2,6 +2,7 @@
 import type { VNode } from "preact";
 import { ago, count, number, visible } from "../format";
 import { type Fields, type RouteFigures, otlpFigures, routeFigures, sum, textOf, textsOf, webhookFigures } from "../gateways/figures";
+import { Nats } from "../gateways/nats";
 import { CallTiles, SetProblems, p99Of, placeOf } from "../gateways/parts";
 import { type Definition, type GatewaySet, chosenSet, hrefInSet, nameFlag, useGatewaySet } from "../gateways/set";
 import { Tabs } from "../parts/navigation";
@@ -120,6 +121,7 @@ function WholeSet({ set }: { set: GatewaySet }): VNode {
       <section><h2>Routes</h2><Routes set={set} /></section>
       <section><h2>Webhooks</h2><Webhooks set={set} /></section>
       <Otlp set={set} />
+      <Nats gateways={gateways} />
       {gateways.length > 0 && <section><h2>Instances</h2><Instances set={set} /><p class="quiet">Each gateway counts from its start.</p></section>}
     </>
   );
