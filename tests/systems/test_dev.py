@@ -170,6 +170,12 @@ class OtherSystemTest(Checkout):
         self.program("docker")
         self.assertRegex(self.dev_run(broken=""), "(?s)only on Linux.*docker run")
 
+    def test_publishes_the_ports_for_nats(self):
+        self.program("docker")
+        said = self.dev_run("--gateway -- --nats 127.0.0.1 --nats=localhost:4223 --nats-max-payload 2MiB")
+        self.assertIn("--publish 127.0.0.1:4222:4222 --publish 127.0.0.1:4223:4223", said)
+        self.assertIn("sluice-gateway --nats 0.0.0.0:4222 --nats 0.0.0.0:4223 --nats-max-payload 2MiB", said)
+
     def test_publishes_the_addresses_that_the_flags_name(self):
         self.program("docker")
         said = self.dev_run("--gateway --kafka-listen=localhost:9093 -- --listen 127.0.0.1:81 --otlp 127.0.0.1")

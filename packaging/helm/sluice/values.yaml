@@ -181,6 +181,9 @@ gateway:
   trustProxy: []
   # Takes OpenTelemetry's logs and spans, at the ports 4317 and 4318 of the service NAME-otlp.
   otlp: false
+  # Serves the clients of core NATS at the port 4222 of the service NAME-nats, with up to 8 gateways. In a guarded cluster it needs
+  # gateway.tls. The gateways' user then needs --monitor, and the rights that these clients use.
+  nats: false
   # Serves images at the service NAME-registry. The gateways' user needs --own 'objects.oci.>'.
   # Sluice's own image must come from another registry.
   registry:

@@ -34,6 +34,7 @@ gateway:
   tls: {existingSecret: shop}
   trustProxy: [192.0.2.0/24, "2001:db8::/32"]
   otlp: true
+  nats: true
   registry: {enabled: true, movableTags: [], service: {port: 443}}
   extraArgs: [--no-access-log]
   service: {type: LoadBalancer, externalTrafficPolicy: Local, loadBalancerSourceRanges: [192.0.2.0/24]}

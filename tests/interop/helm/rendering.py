@@ -18,6 +18,9 @@ REFUSALS = {
     "auth.guarded=null": "guarded",
     "gateway.enabled=true": "sluice auth user add front",
     "auth.guarded=false,gateway.enabled=true,gateway.ingress.enabled=true": "hosts is empty",
+    "gateway.nats=true": "gateway.nats needs gateway.enabled",
+    "gateway.enabled=true,gateway.login.existingSecret=front,gateway.nats=true": "only over TLS",
+    "auth.guarded=false,gateway.enabled=true,gateway.nats=true,gateway.replicas=9": "at most 8 gateways",
     "archive.url=s3://acme": "needs archive.key.existingSecret",
     "archive.restore=point": "archive.url is empty",
     "settings.archive.url=s3://acme": "use the value archive.url",
@@ -50,6 +53,15 @@ class Rendering(ChartTest):
         first, second = (self.ok("helm", "template", "sluice", CHART, IMAGE, EVERYTHING, *flags) for flags in ([], ["--is-upgrade"]))
         self.assertEqual(first, second)
         self.assertNotIn("kind: Secret", first)
+
+    def test_the_nats_port_has_a_service_of_its_own(self):
+        closed, opened = (self.render(values=f"auth: {{guarded: false}}\ngateway: {{enabled: true, nats: {nats}}}") for nats in (False, True))
+        self.assertNotIn("nats", str(closed))
+        self.assertEqual(opened["Service", "sluice-gateway"], closed["Service", "sluice-gateway"])
+        service = opened["Service", "sluice-nats"]["spec"]
+        self.assertEqual([port["port"] for port in service["ports"]], [4222])
+        self.assertEqual(service["selector"], opened[GATEWAYS]["spec"]["selector"]["matchLabels"])
+        self.assertRegex(" ".join(pod_of(opened[GATEWAYS])["containers"][0]["args"]), r"--nats=\S*:4222")
 
     def test_wrong_values_are_refused(self):
         for values, pattern in REFUSALS.items():

@@ -2,10 +2,12 @@
 import os
 import pathlib
 import re
+import socket
 import subprocess
 
 from broker import wait_until
 from cli import CliTest, OnTerminal, binary
+from gateways import LIMIT_S
 from native_client import ROOT
 
 
@@ -27,6 +29,15 @@ class DevRun(CliTest):
         self.assertEqual(terminal.end(), 0, terminal.screen)
         self.node.start()
         self.assertEqual([row["calls"] for row in self.ok("gateway", "usage", "--output", "json").json()], [1])
+
+    def test_it_names_the_port_for_nats(self):
+        terminal = self.run_both("--", "--listen", "127.0.0.1:0", "--nats", "127.0.0.1:0")
+        greeting = r"connect to nats://127.0.0.1:(\d+)\s"
+        terminal.expect(greeting)
+        with socket.create_connection(("127.0.0.1", int(re.search(greeting, terminal.screen)[1])), LIMIT_S) as client:
+            self.assertEqual(client.recv(4), b"INFO")
+        terminal.type("\x03")
+        self.assertEqual(terminal.end(), 0, terminal.screen)
 
     def test_a_wrong_flag_of_either_program_ends_both(self):
         for words, status in ((["--nothing"], 2), (["--", "--nothing"], 1)):

@@ -26,6 +26,15 @@
 {{- if and ($gateway.registry).enabled (not $gateway.enabled) }}
   {{- fail "gateway.registry.enabled needs gateway.enabled, because the gateways serve the registry" }}
 {{- end }}
+{{- if and $gateway.nats (not $gateway.enabled) }}
+  {{- fail "gateway.nats needs gateway.enabled, because the gateways serve NATS' clients" }}
+{{- end }}
+{{- if and $gateway.nats .Values.auth.guarded (not $gateway.tls.existingSecret) }}
+  {{- fail "gateway.nats needs gateway.tls.existingSecret in a guarded cluster, because NATS' clients may log in only over TLS" }}
+{{- end }}
+{{- if and $gateway.nats (gt (int $gateway.replicas) 8) }}
+  {{- fail "gateway.nats works with at most 8 gateways. Lower gateway.replicas" }}
+{{- end }}
 {{- if and $gateway.enabled $gateway.ingress.enabled (not $gateway.ingress.hosts) }}
   {{- fail "gateway.ingress.hosts is empty. List the names by which callers reach the gateways" }}
 {{- end }}

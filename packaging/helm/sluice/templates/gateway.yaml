@@ -45,6 +45,9 @@ spec:
             - --otlp={{ $any }}:4317
             - --otlp={{ $any }}:4318
             {{- end }}
+            {{- if $gateway.nats }}
+            - --nats={{ $any }}:4222
+            {{- end }}
             {{- if $registry.enabled }}
             - --registry={{ $any }}:5000
             - --movable-tags
@@ -66,6 +69,9 @@ spec:
             {{- if $gateway.otlp }}
             - {name: otlp-grpc, containerPort: 4317}
             - {name: otlp-http, containerPort: 4318}
+            {{- end }}
+            {{- if $gateway.nats }}
+            - {name: nats, containerPort: 4222}
             {{- end }}
             {{- if $registry.enabled }}
             - {name: registry, containerPort: 5000}
@@ -119,6 +125,19 @@ spec:
   ports:
     - {name: otlp-grpc, port: 4317}
     - {name: otlp-http, port: 4318}
+{{- end }}
+{{- if $gateway.nats }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "sluice.metadata" (dict "part" $part "name" (print $name "-nats")) | nindent 2 }}
+spec:
+  selector:
+    {{- include "sluice.selector" $part | nindent 4 }}
+  ports:
+    # The server speaks first, so a mesh must not wait to detect the protocol.
+    - {name: nats, port: 4222, appProtocol: tcp}
 {{- end }}
 {{- if $registry.enabled }}
 {{- include "sluice.webService" (dict "part" $part "name" (print $name "-registry") "service" $registry.service "port" ($registry.service.port | default 5000) "target" 5000) }}
