@@ -17,10 +17,14 @@ import time
 import bench_servers as servers
 from bench_load import broker as default_broker
 
-VERSION = "v2.14.0"  # later ones want a newer Go than the project's tests
+VERSION = "v2.15.3"  # later ones want a newer Go than the project's tests
 MODULE = f"github.com/nats-io/nats-server/v2@{VERSION}"
 PINNED = {"pinned": ({servers.SERVER_CORE}, {servers.LOAD_CORE}), "unpinned": (None, None)}
 RUN_LIMIT_S = 120
+
+
+def version_of(server: str) -> str:
+    return subprocess.run([server, "--version"], capture_output=True, text=True, check=True).stdout.split()[-1].lstrip("v")
 
 
 def find_server():
@@ -28,7 +32,7 @@ def find_server():
     if found:
         return found
     cache = servers.CACHE / "bin"
-    if not (cache / "nats-server").exists():
+    if not (cache / "nats-server").exists() or "v" + version_of(str(cache / "nats-server")) != VERSION:
         go = shutil.which("go") or shutil.which("go", path="/usr/local/go/bin")
         if not go:
             sys.exit("bench: there is no nats-server: install one, name it in $NATS_SERVER, or install Go to have it built")
@@ -39,26 +43,30 @@ def find_server():
 
 
 def versions():
-    server = subprocess.run([find_server(), "--version"], capture_output=True, text=True, check=True).stdout
     library = subprocess.run(["pkg-config", "--modversion", "libnats"], capture_output=True, text=True).stdout
-    return f"nats-server {server.split()[-1].lstrip('v')}, nats.c {library.strip()}, both with their defaults"
+    return f"nats-server {version_of(find_server())}, nats.c {library.strip()}, both with their defaults"
 
 
 class Nats:
-    """A nats-server with its defaults; with `jetstream`, its streams in files of that directory, each write synced."""
+    """A nats-server with its defaults; with `jetstream`, its streams in files of that directory, each write synced.
+
+    With a list of `routes`, it forms a cluster with the servers that have these `route_urls`.
+    """
     program = "bench_messaging_nats"
 
-    def __init__(self, directory, cpus, jetstream=False):
+    def __init__(self, directory, cpus, jetstream=False, routes=None):
         directory = pathlib.Path(directory) / "nats"
         directory.mkdir()
         config = directory / "nats.conf"
-        config.write_text(f'jetstream {{ store_dir: "{directory}/store", sync_interval: always }}\n' if jetstream else "")
+        cluster = "" if routes is None else f'cluster {{ name: bench, host: "127.0.0.1", port: -1, routes: {json.dumps(routes)} }}\n'
+        config.write_text(cluster + (f'jetstream {{ store_dir: "{directory}/store", sync_interval: always }}\n' if jetstream else ""))
         with open(directory / "log", "wb") as log:
             self.process = servers.process.spawn([find_server(), "--config", str(config), "--addr", "127.0.0.1", "--port", "-1",
                                                   "--ports_file_dir", str(directory)], log, cpus)
         ports = directory / f"nats-server_{self.process.pid}.ports"
         text = servers.process.wait_until(lambda: ports.exists() and ports.read_text(), "nats-server listens")
         self.port = int(re.findall(r":(\d+)$", json.loads(text)["nats"][0])[0])
+        self.route_urls = json.loads(text).get("cluster", [])
 
     @property
     def pid(self):
