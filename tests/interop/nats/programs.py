@@ -1,10 +1,12 @@
-"""Fetches and builds the clients of these tests, and the programs of the manual's page. Each function returns a command."""
+"""Fetches and builds the clients of these tests, and the programs of the manual's page."""
 import re
+import shutil
 
 from bench_nats import find_server
 from builds import BUILD, HERE, LIGHT_JVM, go_program, interpreter, maven_folder, node_folder, once, prepare, tool
 
 JNATS = "2.21.1"
+NATS_PY_WITH_TESTS = "2.12.0"  # the newest source package has no tests
 SOURCES, PAGE = HERE / "nats", HERE.parents[1] / "docs/develop/languages.md"
 nats_server = once(find_server)
 
@@ -22,6 +24,16 @@ def from_page(language, name):
 
 def python(script):
     return [interpreter("nats/python"), "-uB", SOURCES / "python" / script]
+
+
+@once
+def nats_py_sources():
+    """Returns their folder."""
+    pip, folder = [interpreter("nats/python"), "-m", "pip"], BUILD / "nats" / f"nats_py-{NATS_PY_WITH_TESTS}"
+    if not folder.exists():
+        prepare([*pip, "download", "--no-deps", "--no-binary", "nats-py", "--dest", folder.parent, f"nats-py=={NATS_PY_WITH_TESTS}"])
+        shutil.unpack_archive(f"{folder}.tar.gz", folder.parent)
+    return folder
 
 
 def node(script):
