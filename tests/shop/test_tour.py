@@ -22,9 +22,10 @@ LIMIT_S = 180
 CHANGES = {"curl $SHOP/orders": r'"trace": "\w{32}"', "sluice config set": "", "sluice apply": r"price\.apples", "sluice queue purge": "",
            "curl -s": "", "sluice rollout": "going back"}
 READS = {"sluice tail": r"shop\.ledger", "sluice service list": "billing.*mailer.*orders", "sluice consume": ":310,.*:-310,",
-         "sluice group describe": r"shop\.orders", "sluice request": r"^240\s*$", "curl $SHOP/price": r"^199\n", "sluice diff": "a sale",
+         "sluice group describe": r"shop\.orders", "sluice request billing": r"^240\s*$", "curl $SHOP/price": r"^199\n", "sluice diff": "a sale",
          "sluice queue peek": "shop.invoices/0/0 .* is full", "sluice logs": "is full", "sluice queue list": "mailer",
          "sluice trace --record": "POST /orders(?!.*is missing).*billing.*attempt 3.*dead after 3 attempts",
+         "sluice request sales": r"^310\s*$", "sluice gateway status": "sales +python3",
          "sluice service describe": r"mailer-\w+-1\b", "sluice trace --service": "POST /orders"}
 
 

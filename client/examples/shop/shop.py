@@ -6,6 +6,7 @@
 The sandbox ends the programs when this script or its test ends.
 """
 import contextlib
+import importlib.util
 import itertools
 import json
 import os
@@ -32,6 +33,7 @@ The shop is open, and takes two orders a second.
 
   console   http://{console}/ui/
   gateway   {gateway}
+  NATS      {nats}
 
 Try this in a second terminal. docs/start/tour.md explains it, and has more.
 
@@ -75,21 +77,26 @@ class Shop:
         self.environment = environment
         self.directory = pathlib.Path(environment["SLUICE_SANDBOX"])
         self.programs: dict[pathlib.Path, subprocess.Popen[bytes]] = {}  # by the file of their output
-        self.logins = {user: login_of(user, environment) for user in ("front", "orders", "billing", "mailer")}
+        self.logins = {user: login_of(user, environment) for user in ("front", "orders", "billing", "mailer", "sales")}
 
     def open(self) -> "Shop":
-        self.start_gateway()
+        if not importlib.util.find_spec("nats"):
+            sys.exit("The shop needs the packages of requirements.txt. `./dev shop` installs them in build/shop, so put that folder in PYTHONPATH.")
+        self.start_gateway("--nats 127.0.0.1:0")
         for name, words in WORKERS.items():
             self.run_service(name, words)
+        self.run_service("sales", "--instances 1 -- /usr/bin/python3 sales.py")
         self.run_orders("1.0.0", "/usr/bin/python3 orders.py")
         self.wait_for("billing", lambda: self.post("/price", "apples"))
+        self.wait_for("sales", lambda: sluice("request", "sales.total", "nobody", environment=self.environment))
         return self
 
     def start_gateway(self, flags: str = "", port: int = 0, otlp_port: int = 0) -> subprocess.Popen[bytes]:
         output = self.start(f"sluice-gateway --listen 127.0.0.1:{port} --otlp 127.0.0.1:{otlp_port} --stop-delay 0 --stop-timeout 1s {flags}",
                             self.logins["front"])
-        ready = self.wait_for("the gateway", lambda: re.search(r"ready listen=(\S+).* otlp=(\S+)\s", output.read_text()))
+        ready = self.wait_for("the gateway", lambda: re.search(r"ready listen=(\S+).* otlp=(\S+)(?:.* nats=(\S+))?.*\n", output.read_text()))
         self.gateway, self.otlp = f"http://{ready[1]}", f"http://{ready[2]}"
+        self.nats = f"nats://{ready[3]}" if ready[3] else ""
         return self.programs[output]
 
     def start(self, command: str, variables: dict[str, str]) -> pathlib.Path:
@@ -101,7 +108,7 @@ class Shop:
         return output
 
     def run_service(self, name: str, words: str) -> subprocess.Popen[bytes]:
-        variables = self.logins[name] | {"OTEL_EXPORTER_OTLP_ENDPOINT": self.otlp}
+        variables = self.logins[name] | {"OTEL_EXPORTER_OTLP_ENDPOINT": self.otlp, "NATS_URL": self.nats}
         return self.programs[self.start(f"sluice service run {name} --logs --traces {words}", variables)]
 
     def run_orders(self, version: str, program: str) -> None:
@@ -134,7 +141,7 @@ class Shop:
 
 def write_variables(shop: Shop) -> pathlib.Path:
     """Writes the file that leads another shell to the shop."""
-    names = ("PATH", "SLUICE_BROKER", "SLUICE_SANDBOX", "KAFKA_BOOTSTRAP_SERVERS", "CONSUL_HTTP_ADDR", "no_proxy")
+    names = ("PATH", "PYTHONPATH", "SLUICE_BROKER", "SLUICE_SANDBOX", "KAFKA_BOOTSTRAP_SERVERS", "CONSUL_HTTP_ADDR", "no_proxy")
     variables = {name: os.environ[name] for name in names if name in os.environ} | {"SHOP": shop.gateway}
     path = shop.directory / "shop.env"
     path.write_text("".join(f"export {name}={shlex.quote(value)}\n" for name, value in variables.items()))
@@ -147,7 +154,7 @@ def main() -> None:
     shop.run_orders("1.1.0", "/usr/bin/python3 orders.py --faulty")
     shop.order("13@full.example", "pears")
     shop.wait_for("the tour's dead job", lambda: "full.example" in sluice("queue", "peek", "mailer", "--dead"))
-    print(GREETING.format(console=os.environ["CONSUL_HTTP_ADDR"], gateway=shop.gateway,
+    print(GREETING.format(console=os.environ["CONSUL_HTTP_ADDR"], gateway=shop.gateway, nats=shop.nats,
                           variables=shlex.quote(str(write_variables(shop)))), flush=True)
     for number, item in enumerate(itertools.cycle(("apples", "apples", "pears"))):
         with contextlib.suppress(OSError):  # the gateway counts the failed calls

@@ -33,8 +33,15 @@ users:
     serve: [mailer]
     consume: [shop.invoices]
     produce: [otlp_logs.mailer]
+  sales:
+    serve: [sales]
+    consume: [shop.invoices]
+    produce: [otlp_logs.sales]
+  # The gateway also needs the rights that its NATS clients use, and `monitor` to know all topics.
   front:
     gateway: [sluice-gateway]
     call: [orders, billing.price]
-    consume: [shop.ledger]
+    serve: [sales.total]
+    consume: [shop.ledger, shop.invoices]
     produce: ['otlp_>']
+    monitor: true

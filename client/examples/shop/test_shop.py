@@ -46,6 +46,13 @@ def test_a_new_price_needs_no_restart(shop: Shop) -> None:
     assert billed("shop.invoices", shop.order("3@mail.example", "plums"))[0]["cents"] == 150
 
 
+def test_a_nats_client_follows_the_invoices_and_answers_requests(shop: Shop) -> None:
+    assert int(sluice("request", "sales.total", "6@mail.example")) == 0
+    shop.order("6@mail.example", "apples")
+    shop.order("6@mail.example", "pears")
+    shop.wait_for("the sum", lambda: int(sluice("request", "sales.total", "6@mail.example")) == 550)
+
+
 def test_a_mail_that_always_fails_is_kept_with_its_reason(shop: Shop) -> None:
     shop.order("4@full.example", "pears")
     shop.wait_for("the dead job", lambda: "the mailbox of 4@full.example is full" in sluice("queue", "peek", "mailer", "--dead"))
