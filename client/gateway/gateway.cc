@@ -76,8 +76,10 @@ class WiredGateway final : public Gateway {
   bool is_posting() const override { return webhooks_.is_posting(); }
   void end_streams(Nanos within) override {
     streams_end_within_ = within;
-    if (nats_) nats_->end_connections(within);
     for (Visit& visit : visits_) plan_end(visit);
+  }
+  void end_nats_connections(Nanos within) override {
+    if (nats_) nats_->end_connections(within);
   }
   void finish() override {
     if (nats_) nats_->finish();

@@ -45,8 +45,10 @@ class Gateway : public web::Handler {
   virtual void drain() = 0;
   /// Whether a webhook waits for its receiver.
   virtual bool is_posting() const = 0;
-  /// Ends streams, tunnels and connections of NATS at random times, so that their clients do not all connect again at once.
+  /// Ends streams and tunnels at random times, so that their clients do not all connect again at once.
   virtual void end_streams(Nanos within) = 0;
+  /// The same for NATS' clients, which get a warning first.
+  virtual void end_nats_connections(Nanos within) = 0;
   /// After the server's close: writes the last totals and figures.
   virtual void finish() = 0;
   /// Whether the broker has answered for all records and jobs.

@@ -138,7 +138,10 @@ int run_sandbox(Session& session, const SandboxOptions& given) {
   SandboxServer front;
   if (status == kDone && given.nats) status = open_nats_port(session, node, auth, front, variables);
   if (status != kDone) return status;
-  return report_on_sandbox(session, node, auth, run_in_sandbox(session, node, given.command, std::move(variables)));
+  status = run_in_sandbox(session, node, given.command, std::move(variables));
+  if (const std::string lines = given.nats ? front.end_of_log(" is refused: ") : ""; !lines.empty())
+    session.note("the NATS port has refused clients:" + lines);
+  return report_on_sandbox(session, node, auth, status);
 }
 
 }  // namespace

@@ -210,12 +210,12 @@ std::optional<std::string> SandboxServer::ending(std::chrono::milliseconds wait)
   return (is_told ? agent::ending_text(status) : "its parent process has ended") + end_of_log();
 }
 
-std::string SandboxServer::end_of_log() const {
+std::string SandboxServer::end_of_log(std::string_view words) const {
   constexpr std::size_t kShownLines = 20;
   std::ifstream log(directory_ + kSandboxLog);
   std::deque<std::string> lines;
   for (std::string line; std::getline(log, line);) {
-    lines.push_back(line);
+    if (line.find(words) != std::string::npos) lines.push_back(line);
     if (lines.size() > kShownLines) lines.pop_front();
   }
   std::string text;

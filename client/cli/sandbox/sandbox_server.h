@@ -37,13 +37,14 @@ class SandboxServer {
   std::string address(std::string_view listener) const;
   /// How the server has ended, with the end of its log. nullopt: it still runs after `wait`.
   std::optional<std::string> ending(std::chrono::milliseconds wait = {}) const;
+  /// The last lines of its log that contain `words`. Each follows a line break.
+  std::string end_of_log(std::string_view words = {}) const;
 
  private:
   /// Makes the directory, and returns the path of the program. `role` is "broker" or "gateway".
   std::optional<std::string> prepare(const Session& session, const std::string& role, const std::string& program);
   bool launch(const Session& session, const std::string& role, const std::vector<std::string>& words);
   bool await_ready_line(std::chrono::milliseconds limit);
-  std::string end_of_log() const;
 
   std::string directory_, ready_line_;
   agent::Descriptor lock_, socket_;

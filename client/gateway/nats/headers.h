@@ -7,7 +7,8 @@
 
 namespace sluice::gateway::nats {
 
-inline constexpr std::string_view kPrincipalHeader = "sluice-principal", kKeyHeader = "sluice-key";
+inline constexpr std::string_view kPrincipalHeader = "sluice-principal", kKeyHeader = "sluice-key",
+                                  kDueHeader = "sluice-due";
 inline constexpr std::string_view kNoResponders = "NATS/1.0 503\r\n\r\n";
 
 /// Leaves out lines without a colon. The views refer to `block`.

@@ -24,6 +24,7 @@ class Duty : public RosterEntry {
   virtual ~Duty() = default;
   /// Returns false if the client only asks for more time.
   virtual bool on_reply(const Envelope& reply) = 0;
+  virtual bool is_job() const { return false; }
   virtual void on_silence() = 0;
   virtual void on_connection_end() = 0;
 

@@ -83,6 +83,7 @@ class Jobs::Worker : public RosterEntry, public std::enable_shared_from_this<Wor
   Hold hold_;
   std::vector<std::string> topics_;  ///< of `handle_`, or of the one that is on its way
   WorkerHandle handle_;
+  bool has_run_ = false;
   std::size_t held_jobs_ = 0;  ///< more than one only after a lost lease
   Lifetime life_;
 };
@@ -118,6 +119,7 @@ class Jobs::HeldJob final : public Duty {
     }
     return told.kind != in_progress;
   }
+  bool is_job() const override { return true; }
   void on_silence() override { job_.retry("the worker has not answered within the lease", {}, end({})); }
   void on_connection_end() override {
     jobs_.hub_.drains ? job_.postpone({}, end({})) : job_.retry("the worker's connection has ended", {}, end({}));
@@ -186,6 +188,7 @@ void Jobs::Worker::start_if_due() {
     hold_.reset();
     if (!made) return shared_from_this()->failed(made.error());
     handle_ = *made;
+    has_run_ = true;
     await_job();
   });
   const Connection& client = subscription_.connection;
@@ -206,10 +209,15 @@ void Jobs::Worker::failed(const Error& why) {
     return refuse(
         fmt::format("there is no such queue. This creates it: sluice queue create {} --topic TOPIC", queue->name));
   if (why.code == ErrorCode::unauthorized) {
-    for (const std::string& topic : queue->topics.value_or(std::vector<std::string>()))
-      if (!hub_.self->may_consume(topic))
-        return refuse(hub_.report_missing_right("--consume", topic, &User::may_consume));
-    return refuse(hub_.report_missing_right("--group", queue->name, &User::may_work));
+    const auto topics = queue->topics.value_or(std::vector<std::string>());
+    const auto denied =
+        std::ranges::find_if(topics, [this](const auto& topic) { return !hub_.self->may_consume(topic); });
+    const std::string advice = denied != topics.end()
+                                   ? hub_.report_missing_right("--consume", *denied, &User::may_consume)
+                                   : hub_.report_missing_right("--group", queue->name, &User::may_work);
+    // A running worker outlasts an operator's mistake, because its program would not subscribe again.
+    if (!has_run_) refuse(advice);
+    return;
   }
   if (why.code == ErrorCode::limit_reached || why.code == ErrorCode::unsupported ||
       why.code == ErrorCode::invalid_argument)

@@ -1,6 +1,7 @@
 // The two places at which NATS' clients send JSON. They share a file, because that library compiles slowly.
 #include <nlohmann/json.hpp>
 
+#include "client/gateway/base/duration.h"
 #include "client/gateway/nats/job_reply.h"
 #include "client/gateway/nats/parser.h"
 #include "protocol/base/saved_text.h"
@@ -48,6 +49,8 @@ JobReply parse_job_reply(std::string_view body) {
 
   JobReply reply{retry, "the worker has answered -NAK"};
   const auto given = nlohmann::json::parse(rest, nullptr, false);
+  if (given.contains("delay") && given["delay"].is_string())
+    return {retry, rest, parse_duration(given["delay"].get<std::string>())};
   if (!given.contains("delay") || !given["delay"].is_number()) return {retry, rest.empty() ? reply.reason : rest};
   reply.delay = Millis(std::llround(std::clamp(std::ceil(given["delay"].get<double>() / 1e6), 0.0, kLongestDelayMs)));
   if (given.contains("reason") && given["reason"].is_string()) given["reason"].get_to(reply.reason);

@@ -71,9 +71,9 @@ class WiredPort final : public Port {
     review_users();
   }
   void end_connections(Nanos within) override {
-    for_each_session([&](Session& session) {
-      session.end_after(Nanos(hub_.random.below(static_cast<std::uint64_t>(within.count()) + 1)));
-    });
+    // The first half is for clients that leave by themselves, or wait for a reply.
+    const auto half = static_cast<std::uint64_t>(within.count()) / 2;
+    for_each_session([&](Session& session) { session.end_after(Nanos(half + hub_.random.below(half + 1))); });
   }
   void finish() override {
     connections_.clear();

@@ -12,6 +12,11 @@ namespace {
 constexpr std::size_t kMostUnstoredBytes = 128U << 20, kMostUnstoredOfOne = 2U << 20, kRecordOverheadBytes = 256;
 constexpr std::string_view kNotOnDisk = "a memory topic gives no acknowledgement; publish without a reply subject";
 
+/// Seconds, nanoseconds and durations have other lengths. The job would die, or never run.
+bool is_due_time(std::string_view text) {
+  return text == "0" || (text.size() >= 12 && text.size() <= 15 && text.find_first_not_of("0123456789") == text.npos);
+}
+
 bool needs_jetstream(std::string_view header) {
   constexpr std::string_view kExpected = "Nats-Expected-";
   return same_word(header, "Nats-Msg-Id") || same_word(header, "Nats-TTL") ||
@@ -44,11 +49,17 @@ const Producer& Records::producer() {
 
 void Records::store(Connection& from, Topic& topic, const Msg& msg) {
   Asker asker{std::string(msg.reply), from.user->id, from.id};
-  topic.published = hub_.clock.steady();
+  if (!topic.has_taken_requests) topic.published = hub_.clock.steady();
   if (topic.memory && !msg.reply.empty()) return failed(asker, msg.subject, kNotOnDisk);
   std::vector<Header> headers = headers_in(msg.headers);
   std::optional<std::string_view> key;
-  for (const Header& header : headers) {
+  for (Header& header : headers) {
+    if (same_word(header.key, kDueHeader)) {
+      header.key = kDueHeader;
+      if (!is_due_time(*header.value))
+        return failed(asker, msg.subject,
+                      fmt::format("{} needs whole milliseconds since 1970, not {}", kDueHeader, quote(*header.value)));
+    }
     if (same_word(header.key, kKeyHeader)) key = header.value;
     if (needs_jetstream(header.key))
       return failed(asker, msg.subject,

@@ -97,7 +97,7 @@ void Requests::pass_reply(const Asker& asker, const std::string& subject, bool h
   if (why.code == ErrorCode::service_error && !has_no_server) return answer_error(asker, why.service_code, why.message);
   if (why.code == ErrorCode::unauthorized) hub_.report_missing_right("--call", subject, &User::may_call);
   if (has_listeners) return;
-  if (has_no_server) return router_.answer_no_responders(asker);
+  if (has_no_server) return router_.answer_no_responders(asker, subject);
   const bool may_be_handled = why.code == ErrorCode::timed_out || why.code == ErrorCode::connection_lost ||
                               why.code == ErrorCode::responder_gone;
   answer_error(asker, may_be_handled ? 504 : 503, why.message);
@@ -124,7 +124,7 @@ void Requests::update(const Interest& interest, const Hold& hold) {
   const std::string subject(interest.pattern);
   const bool has_server =
       (!interest.members.empty() && interest.user->may_serve(subject)) || router_.choose_server(subject) != nullptr;
-  if (!has_server || hub_.drains || topics_.find(subject) != nullptr) {
+  if (!has_server || topics_.find(subject) != nullptr) {
     services_.erase(subject);
   } else if (services_.size() < hub_.options.services || services_.contains(subject)) {
     Service& service = services_.try_emplace(subject, *this, subject).first->second;

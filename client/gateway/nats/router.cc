@@ -125,9 +125,11 @@ void Router::answer(const Asker& asker, std::string_view body, std::string_view 
 }
 
 /// As in nats-server, it goes to one plain subscription of the asking connection, and does not count for an UNSUB.
-void Router::answer_no_responders(const Asker& asker) {
+void Router::answer_no_responders(const Asker& asker, std::string_view subject) {
   if (asker.reply.empty() || inboxes_.is_own(asker.reply)) return;
-  Delivery status{{asker.reply, {}, kNoResponders}};
+  std::string headers(kNoResponders);
+  if (!subject.empty()) add_header(headers, "Nats-Subject", subject);
+  Delivery status{{asker.reply, {}, headers}};
   if (asker.connection == 0) return void(publish({status.msg, asker.user, true}));
   take_owner(status.msg.subject, asker.user);
   const Subscription* found = nullptr;

@@ -32,7 +32,7 @@ class Router {
   /// As Bus::Arrived.
   void arrive(const Envelope& envelope, std::span<const QueueGroup> chosen);
   void answer(const Asker& asker, std::string_view body, std::string_view headers = {});
-  void answer_no_responders(const Asker& asker);
+  void answer_no_responders(const Asker& asker, std::string_view subject = {});
 
   /// Delivers to the clients of this gateway: to one queue group, or to all plain subscriptions if its name is empty.
   void deliver_record(const Msg& msg, QueueGroup group);

@@ -225,12 +225,7 @@ void Session::review_login() {
 void Session::look() {
   const SteadyTime now = hub_.clock.steady();
   if (state_ == State::ending) return now >= ends_ ? close() : is_drained() ? on_drained() : void();
-  if (now >= ends_ && duties.empty() && state_ != State::waiting) {
-    // Its inboxes stay for the acknowledgements that are under way.
-    state_ = State::ending;
-    ends_ = now + kLastWordsWithin;
-    return;
-  }
+  if (now >= ends_) wind_down();
   if (caller_ && hub_.clock.wall().count() >= caller_->expires_ms) return review_login();
   if (now < next_ping_) return;
   if (newcomer_) return close("no_connect", "it has sent no CONNECT in time");
@@ -243,6 +238,28 @@ void Session::end_after(Nanos time) {
   if (newcomer_) return close();
   ends_ = std::min(ends_, hub_.clock.steady() + time);
   if (options.protocol == 1 && state_ != State::ending) send_info();
+}
+
+/// The other members of its queue groups take over first, so that it can answer its last requests.
+void Session::wind_down() {
+  constexpr Nanos kLastRepliesWithin = Millis(250);
+  const SteadyTime now = hub_.clock.steady();
+  if (!has_left_groups_) {
+    if (std::ranges::any_of(duties, [](const RosterEntry& one) { return static_cast<const Duty&>(one).is_job(); }))
+      return;
+    has_left_groups_ = true;
+    ends_ = now + kLastRepliesWithin;
+    for (auto next = subscriptions_.begin(); next != subscriptions_.end();)
+      if (const Subscription& one = next++->second; one.interest != nullptr && !one.interest->queue_group.empty())
+        unsubscribe(one.sid);
+  } else if (duties.empty() && state_ != State::waiting) {
+    // A close between two commands loses nothing. A client that never pauses gets only its last acknowledgements.
+    if (unstored_bytes + unanswered_bytes == 0 && input_.unused().empty() && !stream_->has_unread() && is_drained())
+      return close();
+    if (now < ends_ + kLastWordsWithin) return;
+    state_ = State::ending;
+    ends_ = now + kLastWordsWithin;
+  }
 }
 
 void Session::end_with(const char* cause, std::string_view error, std::string_view why) {

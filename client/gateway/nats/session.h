@@ -46,6 +46,7 @@ class Session final : public Connection {
   void acknowledge();
   void end_with(const char* cause, std::string_view error, std::string_view why = {});
   void end();
+  void wind_down();
 
   Switchboard& board_;
   BrokerLogins& logins_;
@@ -53,7 +54,7 @@ class Session final : public Connection {
   std::shared_ptr<void> newcomer_;
   CallerPtr caller_;
   State state_ = State::greeting;
-  bool has_spoken_ = false;
+  bool has_spoken_ = false, has_left_groups_ = false;
   unsigned open_pings_ = 0;
   Input input_;
   std::map<std::string, Subscription, std::less<>> subscriptions_;  ///< by sid

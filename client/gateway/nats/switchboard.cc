@@ -75,7 +75,7 @@ void Switchboard::publish_live(Connection& from, const Msg& msg) {
       log_warn(
           "the NATS client {} asks for {}, but Sluice has neither JetStream nor $SYS. See docs/operate/from-nats.md",
           quote(from.options.name), quote(msg.subject));
-    return router_.answer_no_responders({std::string(msg.reply), from.user->id, from.id});
+    return router_.answer_no_responders({std::string(msg.reply), from.user->id, from.id}, msg.subject);
   }
   const Router::Reached reached = router_.publish({msg, from.user->id}, from.options.echo ? nullptr : &from);
   if (msg.reply.empty()) return;

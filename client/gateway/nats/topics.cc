@@ -40,24 +40,26 @@ void Topics::take(const std::vector<TopicInfo>& listed) {
     index_[name] = &topic;
     has_changed |= !is_same;
     const std::size_t hash = std::hash<std::string_view>()(name);
-    if (const Request& last = requests_[hash % requests_.size()];
-        !known && last.subject_hash == hash && last.time > recently)
-      report_change(
-          fmt::format("{} has become a topic, so its requests are stored, and get no reply from a server", name),
-          "If a client has created it by mistake: sluice topic delete " + name);
+    const Request& last = requests_[hash % requests_.size()];
+    if (known || last.subject_hash != hash || last.time <= recently) continue;
+    topic.has_taken_requests = true;
+    report_change(
+        fmt::format("{} has become a topic, so its requests are stored, and get no reply from a server", name),
+        "If a client has created it by mistake: sluice topic delete " + name, name);
   }
   for (const auto& [name, topic] : old)
     if (topic.published > recently && followed_with_->may_describe(name))
       report_change(fmt::format("the topic {} is gone, so its messages are no longer stored", name),
-                    "If its publishers still run: sluice topic create " + name);
+                    "If its publishers still run: sluice topic create " + name, name);
   seen_with_ = followed_with_;
   if (has_changed || !old.empty()) changed_();
   for (auto& [name, topic] : by_name_) topic.is_new = false;
 }
 
-void Topics::report_change(const std::string& what, std::string advice) {
+void Topics::report_change(const std::string& what, std::string advice, const std::string& name) {
   hub_.report({"nats_subject_changed", "a subject of NATS' clients has changed within the last 5 minutes: " + what,
-               std::move(advice), false});
+               std::move(advice), false},
+              [this, name, exists = find(name) != nullptr] { return exists != (find(name) != nullptr); });
 }
 
 }  // namespace sluice::gateway::nats

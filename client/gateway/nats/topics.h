@@ -13,6 +13,7 @@ struct Topic {
   bool memory = false;
   bool is_new = false;  ///< it was created since the last list; only during Topics' callback
   std::optional<SteadyTime> published = {};
+  bool has_taken_requests = false;  ///< it came by mistake, so its deletion needs no warning
 };
 
 class Topics {
@@ -41,7 +42,7 @@ class Topics {
     SteadyTime time{0};
   };
   void take(const std::vector<TopicInfo>& listed);
-  void report_change(const std::string& what, std::string advice);
+  void report_change(const std::string& what, std::string advice, const std::string& name);
 
   Hub& hub_;
   const std::function<void()> changed_;

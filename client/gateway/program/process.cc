@@ -229,7 +229,8 @@ void Process::step_towards_end() {
     for (NatsPort& port : nats_ports_) port.listener.reset();
     server_.wind_down();
     // A thousand clients a second are no burden for the other gateways.
-    gateway.end_streams(std::min<Nanos>(flags_.stop_timeout * 3 / 4, Millis(2'000 + connections)));
+    gateway.end_streams(std::min<Nanos>(flags_.stop_timeout * 3 / 4, Millis(2'000 + server_.connections())));
+    gateway.end_nats_connections(flags_.stop_timeout / 2);
     enter(State::winding_down, flags_.stop_timeout);
   } else if (state_ == State::winding_down && (is_over || (connections == 0 && !gateway.is_posting()))) {
     server_.close();

@@ -27,7 +27,8 @@ class Live(WithNats, GatewayTest):
         self.assertEqual((sids.count("star"), sids.count("rest"), len(sids)), (100, 2, 202))
         self.assertLessEqual({"one", "two"}, set(sids))
         self.assertEqual(client.say("SUB a.>.b 9"), ["-ERR 'Invalid Subject'"])
-        self.assertEqual([client.ask(subject).headers for subject in ("nobody", '{"cmd":"sum"}', "$JS.API.INFO")], [NO_RESPONDERS] * 3)
+        for subject in ("nobody", '{"cmd":"sum"}', "$JS.API.INFO"):
+            self.assertEqual(client.ask(subject).headers, NO_RESPONDERS | {"Nats-Subject": subject})
 
     def test_options(self):
         self.port()
@@ -84,6 +85,7 @@ class Bridges(WithNats, GatewayTest):
     def test_each_failure_is_told(self):
         client = self.client()
         self.assertIn("Nats-Msg-Id", json.loads(client.ask("mail", Nats_Msg_Id=1).body)["error"]["description"])
+        self.assertIn(b"milliseconds since 1970", client.ask("mail", Sluice_Due="60s").body)
         client.send(pub("mail", bytes(1 << 20)))
         self.front.await_problem("nats_records_lost")
         for name in ("_auth", "sluice-gateway.nats", "otlp_spans"):

@@ -42,7 +42,7 @@ class TwoUsers(WithNats, GuardedGatewayTest):
 
     def test_wildcards_groups_and_inboxes_show_nothing_of_the_other(self):
         spy, ann = self.of("bob", "SUB > 1", "SUB > team 2"), self.of("ann")
-        self.assertEqual(ann.ask("ann.get").headers, {"status": "503"})
+        self.assertEqual(ann.ask("ann.get").headers["status"], "503")
         server = self.of("ann", "SUB ann.* team 1", "SUB news team 2")
         for _ in range(20):
             ann.send(pub("ann.get", b"", ann.inbox))
@@ -74,7 +74,7 @@ class TwoUsers(WithNats, GuardedGatewayTest):
         self.assertIn("warning", self.local("""auth allow ann --call '{"cmd":"sum"}'""").err)
         self.local("auth deny ann --consume 'ann.>'")
         self.assertIn('Subscription to "$WORK.ann-jobs"', ann.next())
-        self.assertEqual((ann.say(pub("ann.live")), self.of("ann").greeting, ann.ask('{"cmd":"sum"}').headers), ([], [None], {"status": "503"}))
+        self.assertEqual((ann.say(pub("ann.live")), self.of("ann").greeting, ann.ask('{"cmd":"sum"}').headers["status"]), ([], [None], "503"))
         self.local("auth user disable ann")
         self.assertEqual([ann.next(), ann.next()], WRONG_LOGIN)
 

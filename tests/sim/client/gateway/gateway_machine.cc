@@ -48,6 +48,7 @@ void GatewayMachine::stop() {
   nats_listener_.reset();
   server_->wind_down();
   gateway_->end_streams(200ms);
+  gateway_->end_nats_connections(200ms);
   phase_ = Phase::winding_down;
   phase_ends_ = site_.scheduler.now() + 2s;
 }

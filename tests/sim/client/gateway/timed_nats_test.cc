@@ -89,6 +89,47 @@ TEST_F(TimedNats, LocalClientsReachEachOtherUntilTheUsersAreStale) {
   EXPECT_TRUE(!here.is_open() && here.lines.empty());
 }
 
+TEST_F(TimedNats, AGatewayThatStopsLosesNoRequest) {
+  begin(2);
+  for (const std::size_t gateway : {0, 1}) {
+    NatsClient& server = open("ann", "SUB ann.ask team 1\r\n", gateway);
+    server.on_message = [&server](auto, const nats::Msg& msg) { server.publish(msg.reply, ""); };
+  }
+  NatsClient& caller = open("ann", "SUB _INBOX.a 2\r\n");
+  site->gateways[1]->stop();
+  for (int times = 0; times < 1'000; ++times) {
+    caller.publish("ann.ask", "", "_INBOX.a");
+    site->scheduler.run_for(1ms);
+  }
+  site->run_for(1s);
+  EXPECT_EQ(replies["2"].size(), 1'000U);
+}
+
+TEST_F(TimedNats, RecordsAndJobsGoOnWhenTheGatewayHasItsRightsAgain) {
+  start({.nodes = 3, .nats = NatsOptions()});
+  add_nats_users(*site);
+  for (const auto& node : site->nodes) node->die(false), node->boot();  // new leaders distrust holes in sequences
+  site->run_for(10s);
+  NatsClient& client = open("ann", "SUB $WORK.ann 1\r\n");
+  client.publish("ann.jobs", "");
+  site->run_for(1s);
+  client.publish(replies["1"].at(0), "");
+  std::vector<sluice_config::ConfigWrite> removals;
+  for (const Operation operation : {Operation::read, Operation::write}) {
+    const broker::Rule deny{"User:front", Resource::topic, "ann.jobs", false, operation, true};
+    site->write_auth({{rule_key(deny), encode_row(deny)}});
+    removals.push_back({rule_key(deny), std::nullopt});
+  }
+  for (int times = 0; times < 10; ++times) site->run_for(100ms), client.publish("ann.jobs", "");
+  site->run_for(1s);
+  ASSERT_TRUE(site->await([&] { return site->client.admin().write_auth(removals); }));
+  site->run_for(1s);
+  client.publish("ann.jobs", "");
+  site->run_for(2s);
+  EXPECT_EQ(replies["1"].size(), 2U);
+  EXPECT_EQ(client.lines, Lines());
+}
+
 TEST_F(TimedNats, ALoginExpires) {
   begin();
   const WallTime end = site->newest_runtime().clock().wall() + 5s;
