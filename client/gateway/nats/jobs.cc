@@ -63,8 +63,8 @@ class Jobs::Worker : public RosterEntry, public std::enable_shared_from_this<Wor
   void review();
   void failed(const Error& why);
   void on_job_end() {
-    --held_jobs_;
-    start_if_due();
+    holds_job_ = false;
+    handle_ ? await_job() : start_if_due();
   }
 
   Jobs& jobs;
@@ -84,7 +84,7 @@ class Jobs::Worker : public RosterEntry, public std::enable_shared_from_this<Wor
   std::vector<std::string> topics_;  ///< of `handle_`, or of the one that is on its way
   WorkerHandle handle_;
   bool has_run_ = false;
-  std::size_t held_jobs_ = 0;  ///< more than one only after a lost lease
+  bool holds_job_ = false;
   Lifetime life_;
 };
 
@@ -182,7 +182,7 @@ void Jobs::Worker::review() {
 }
 
 void Jobs::Worker::start_if_due() {
-  if (!topics_.empty() || held_jobs_ > 0 || hub_.drains || queue->topics->empty()) return;
+  if (!topics_.empty() || holds_job_ || hub_.drains || queue->topics->empty()) return;
   topics_ = *queue->topics;
   const auto take = hub_.context.on_loop(life_, [this](const Result<WorkerHandle>& made) {
     hold_.reset();
@@ -233,7 +233,6 @@ void Jobs::Worker::await_job() {
   const auto take = hub_.context.on_loop(life_, [this](const Result<std::shared_ptr<std::optional<Job>>>& job) {
     const auto kept = shared_from_this();
     if (!job) return failed(job.error());
-    await_job();
     pass(*std::exchange(**job, std::nullopt));
   });
   handle_->next().then([take](Result<Job> job) { job ? take(returnable(std::move(*job))) : take(job.error()); });
@@ -248,13 +247,14 @@ void Jobs::Worker::pass(Job job) {
   Msg msg{record.topic, {}, headers, record.value.value_or("")};
   if (msg.payload_bytes() > hub_.options.max_payload_bytes) {
     hub_.drop("too_large");
+    await_job();
     return job.reject("the job is above the gateway's --nats-max-payload");
   }
   Connection& client = subscription_.connection;
   const std::string inbox =
       jobs.inboxes_.open(std::make_unique<HeldJob>(*this, handle_, client.user, std::move(job)), client, queue->lease);
   msg.reply = inbox;
-  ++held_jobs_;
+  holds_job_ = true;
   jobs.router_.deliver_to(subscription_, msg);
 }
 
