@@ -40,7 +40,7 @@ LOADS |= {f"two-{test}": one._replace(name=f"two gateways: {one.name}", bound=0.
 LOADS |= {
     "durable": Load("32 publishers that wait for the disk", "messages/s", "JetStream", 3, "durable", 32),
     "workers": Load("32 workers, against the C++ library", "jobs/s", "libsluice", 0.7, "jobs", 32),
-    "idle": Load("resident with 10,000 idle connections", "MiB", "nats-server", None, "idle", 10_000),
+    "idle": Load("resident with 10,000 idle connections", "MiB", "nats-server", 1, "idle", 10_000),
 }
 
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "broker/archive/series.h"
+#include "protocol/base/clock.h"
 
 namespace sluice::broker {
 

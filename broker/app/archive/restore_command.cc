@@ -14,6 +14,7 @@
 #include "protocol/base/size_text.h"
 #include "protocol/base/start_thread.h"
 #include "protocol/platform/reused_offsets.h"
+#include "protocol/transport/net/tls.h"
 
 namespace sluice::broker {
 namespace {

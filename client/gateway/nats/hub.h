@@ -1,4 +1,4 @@
-// What all parts of the port share. Thread safety: the loop's thread. Owner: Port.
+// The state that all parts of the port share. Thread safety: the loop's thread. Owner: Port.
 #pragma once
 
 #include <map>

@@ -146,7 +146,7 @@ TEST(MetricsText, EveryFamilyIsThereOnceWithHelpAndTypeAndUnitsLast) {
   node.queues = {{"mailer"}, {"printer", 0, {.partitions = 2, .answered = 1}, true}};
   node.problems.resize(1);
   node.archive.unprotected = Millis(1);
-  node.archive.exact.emplace();
+  node.archive.exact = ArchiveStatus::Point{};
   node.groups.signs = {{"billing", 1, 1, 1, 1, 1}};
   node.shards[0].requests = {{"stock.reserve", "1.0", {1}, {1}}};
   std::istringstream lines(whole_text(node, kProcess));
