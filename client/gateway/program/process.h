@@ -15,8 +15,8 @@
 #include "client/gateway/nats/port.h"
 #include "client/gateway/program/certificate_files.h"
 #include "client/gateway/program/flags.h"
+#include "client/gateway/program/pooled_random.h"
 #include "client/gateway/visits/refusal.h"
-#include "protocol/sasl/crypto.h"
 #include "protocol/transport/web/curl/curl_fetcher.h"
 
 namespace sluice::gateway {
@@ -46,7 +46,7 @@ class Process {
   struct Front final : web::Handler {
     void serve(web::Exchange& exchange) override;
     void refuse(web::Exchange& exchange, int status, std::string_view why) override;
-    sasl::SecureRandom random;
+    PooledRandom random;
     std::unique_ptr<Gateway> gateway;
   };
   /// Of ports with a protocol of their own.
