@@ -214,7 +214,6 @@ class SpoolMove : public std::enable_shared_from_this<SpoolMove> {
 
   void set_places(const std::vector<RunEntry>& entries) {
     for (const RunEntry& entry : entries) {
-      moved_.placed.emplace_back(entry.order.second, entry.bytes);
       OpenJob job = *site_.board().jobs().find(entry.order.second);
       job.place = entry.place;
       site_.note_size(entry.place, entry.bytes);

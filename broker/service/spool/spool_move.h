@@ -31,7 +31,6 @@ struct Moved {
   std::size_t jobs = 0;
   std::size_t compacted = 0;           ///< these jobs have no records any more, and count as lost
   std::vector<Offset> unmovable = {};  ///< these fit no entry, or have no record
-  std::vector<std::pair<Offset, std::uint32_t>> placed = {};  ///< the jobs that stay open, with their sizes
 };
 
 /// The spool exists. `done` is guarded by the site. Errors: those of reading and of Replica::produce().

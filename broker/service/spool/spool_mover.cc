@@ -53,7 +53,8 @@ void SpoolMover::tick() {
   const JobIndex& index = site_.board().index();
   pressed_ |= resting_jobs(index) > 0 && index.memory.used_bytes > index.memory.common_bytes() / 4 * 3;
   lines_stay_ = false;
-  forget_ended_places();
+  constexpr std::size_t kPlacesOfATick = 4'096;
+  site_.forget_ended_places(kPlacesOfATick);
   const Partition* const spool = site_.spool();
   if (std::exchange(rests_, false) || pressed_ || has_crowding_lines() || has_crowding_retries() ||
       free_below_ > Offset(0) || resting_jobs(index) >= site_.options().move_at_jobs ||
@@ -116,20 +117,6 @@ void SpoolMover::took(const Result<Moved>& moved) {
   pressed_ &= rests_;
   obstacles_.error.reset();
   unmovable_.insert(moved->unmovable.begin(), moved->unmovable.end());
-  for (const auto& [job, bytes] : moved->placed)
-    placed_bytes_ = placed_bytes_ + bytes - std::exchange(placed_[job], bytes);
-}
-
-/// A tick looks at a part of them, because a queue may have hundreds of thousands.
-void SpoolMover::forget_ended_places() {
-  constexpr std::size_t kPlacesOfATick = 4'096;
-  auto next = placed_.lower_bound(places_checked_below_);
-  for (std::size_t seen = 0; next != placed_.end() && seen < kPlacesOfATick;)
-    if (const auto one = next++; site_.board().jobs().find(one->first) != nullptr)
-      ++seen;
-    else
-      placed_bytes_ -= placed_.extract(one).mapped();
-  places_checked_below_ = next == placed_.end() ? Offset(0) : next->first;
 }
 
 void SpoolMover::end_turn() {

@@ -48,7 +48,6 @@ class SpoolMover {
   void take_turn();
   void end_turn();
   void took(const Result<Moved>& moved);
-  void forget_ended_places();
 
   // ---- spool_plans.cc ----
   MovePlan next_plan();
@@ -91,10 +90,6 @@ class SpoolMover {
   std::uint64_t staying_jobs_ = 0;  ///< resting jobs that could not move at the last look
   std::set<Offset> unmovable_;      ///< of the open jobs
   Offset joins_from_{0};
-  /// Open jobs do not know their sizes. These got new places. The others count as garbage until they get one, too.
-  std::map<Offset, std::uint32_t> placed_;
-  std::uint64_t placed_bytes_ = 0;
-  Offset places_checked_below_{0};
   Obstacles obstacles_;
 };
 

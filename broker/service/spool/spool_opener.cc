@@ -70,11 +70,6 @@ void SpoolOpener::poke() {
 void SpoolOpener::tick() {
   rests_ = false;
   if (!site_.state().runs.first_due() && !has_due_keys()) error_.reset();
-  const auto& open = site_.board().index().places;
-  std::erase_if(site_.large_places, [&open](Offset place) {
-    const auto job = open.lower_bound({place, Offset(0)});
-    return job == open.end() || job->first != place;
-  });
   age_cache();
 }
 

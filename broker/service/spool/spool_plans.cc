@@ -244,7 +244,7 @@ MovePlan SpoolMover::plan_rescue() const {
 
 // ---- Jobs of the spool ----
 
-std::uint64_t SpoolMover::live_bytes() const { return site_.state().runs.bytes() + placed_bytes_; }
+std::uint64_t SpoolMover::live_bytes() const { return site_.state().runs.bytes() + site_.open_bytes(); }
 
 /// The limit of the runs does not count open jobs, so this one does.
 bool SpoolMover::has_room_for_places() const {

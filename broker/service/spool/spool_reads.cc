@@ -62,7 +62,7 @@ struct PagesReading {
 /// Only a large job makes a run much larger than a move.
 bool may_be_large_at(const SpoolSite& site, Offset place) {
   const SpoolRun* const run = site.state().runs.at(place);
-  return run != nullptr ? run->bytes > 2 * site.options().move_bytes : site.large_places.contains(place);
+  return run != nullptr ? run->bytes > 2 * site.options().move_bytes : site.may_be_large(place);
 }
 
 /// The first page goes alone, because it shows the usual size. A page that may be large waits for those before it.

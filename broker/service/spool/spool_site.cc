@@ -7,10 +7,7 @@
 namespace sluice::broker {
 
 SpoolSite::SpoolSite(ServiceContext& of_shard, SpoolHost& leader, SpoolShare& limits)
-    : context(of_shard), host(leader), share(limits) {
-  // The last leader has left no sizes.
-  for (const auto& [place, job] : board().index().places) large_places.insert(large_places.end(), place);
-}
+    : context(of_shard), host(leader), share(limits) {}
 
 SpoolSite::~SpoolSite() {
   share.requests -= requests_.size();
@@ -62,7 +59,26 @@ SharedBytes SpoolSite::batch_of(const RecordView& record, LeaderEpoch epoch) con
 }
 
 void SpoolSite::note_size(Offset place, std::size_t bytes) {
-  if (bytes > options().move_bytes) large_places.insert(place);
+  forget_ended_places(2);  // so the sweep is faster than new places come
+  open_bytes_ = open_bytes_ + bytes - std::exchange(sizes_[place], bytes);
+}
+
+bool SpoolSite::may_be_large(Offset place) const {
+  const auto found = sizes_.find(place);
+  return found == sizes_.end() || found->second > options().move_bytes;
+}
+
+void SpoolSite::forget_ended_places(std::size_t most_open) {
+  const auto& open = board().index().places;
+  auto next = sizes_.lower_bound(checked_below_);
+  while (next != sizes_.end() && most_open > 0) {
+    const auto one = next++;
+    if (const auto job = open.lower_bound({one->first, Offset(0)}); job != open.end() && job->first == one->first)
+      --most_open;
+    else
+      open_bytes_ -= sizes_.extract(one).mapped();
+  }
+  checked_below_ = next == sizes_.end() ? Offset(0) : next->first;
 }
 
 void SpoolSite::defer(UniqueFunction<void()> then) {

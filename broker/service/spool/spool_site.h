@@ -5,9 +5,9 @@
 #pragma once
 
 #include <list>
+#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 
 #include "broker/core/queues/spool_batch.h"
 #include "broker/core/queues/spool_options.h"
@@ -43,6 +43,12 @@ class SpoolSite {
   SharedBytes batch_of(const RecordView& record, LeaderEpoch epoch) const;
   /// Call it when an open job gets a place.
   void note_size(Offset place, std::size_t bytes);
+  /// Whether an open job may be larger than a move.
+  bool may_be_large(Offset place) const;
+  /// The last leader has left no sizes, so its open jobs count only when they get new places.
+  std::uint64_t open_bytes() const { return open_bytes_; }
+  /// Goes on with a sweep of the sizes, until it has passed so many open jobs. A queue may have hundreds of thousands.
+  void forget_ended_places(std::size_t most_open);
 
   /// The result does nothing after the leader's end.
   template <class Then>
@@ -66,12 +72,14 @@ class SpoolSite {
   SpoolHost& host;
   SpoolShare& share;
   std::optional<Offset> move_begins_at;  ///< the spool's start must not pass a move under way
-  std::set<Offset> large_places;         ///< of the open jobs that may be larger than a move
   unsigned walks = 0;  ///< of operators over all jobs. Meanwhile no job enters or leaves a run, so they miss none
 
  private:
   std::list<UniqueFunction<void()>> requests_;
   unsigned changes_ = 0;
+  std::map<Offset, std::size_t> sizes_;  ///< of the open jobs, by their places
+  std::uint64_t open_bytes_ = 0;
+  Offset checked_below_{0};
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };
 
