@@ -215,6 +215,8 @@ Result<void> check_grant(const Grant& grant) {
   if (!doubt_about(grant).empty() && (stem.find(' ') != stem.npos || has_only("_-.,")))
     return wrong(grant.kind == GrantKind::produce || grant.kind == GrantKind::consume ? kFormOfTopics
                                                                                       : kFormOfServices);
+  if (!doubt_about(grant).empty() && stem.starts_with(broker::kRepositoryRules))
+    return wrong("such a name is that of a repository; use --push or --pull");
   if (grant.kind == GrantKind::configure && !has_only("_-.:#")) return wrong(kFormOfServices);
   if (is_for_images(grant.kind) && (!has_only("._-/") || lower_cased(stem) != stem || stem.starts_with('/') ||
                                     grant.name.ends_with('/') || stem.size() > kMostRepositoryGrantBytes))
