@@ -15,8 +15,8 @@ template <class Number>
 bool take_number(std::string_view& rest, Number& number, int base) {
   const std::size_t dash = rest.find('-');
   if (dash == std::string_view::npos) return false;
-  const auto [end, error] = std::from_chars(rest.data(), rest.data() + dash, number, base);
-  const bool is_whole = error == std::errc() && end == rest.data() + dash;
+  const auto [end, error] = std::from_chars(rest.begin(), rest.begin() + dash, number, base);
+  const bool is_whole = error == std::errc() && end == rest.begin() + dash;
   rest.remove_prefix(dash + 1);
   return is_whole;
 }

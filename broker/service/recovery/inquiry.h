@@ -3,6 +3,7 @@
 #pragma once
 
 #include "broker/api/node_status.h"
+#include "broker/core/tables/row_attributes.h"
 #include "broker/service/service_context.h"
 
 namespace sluice::broker {

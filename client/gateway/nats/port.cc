@@ -94,7 +94,7 @@ class WiredPort final : public Port {
     const std::string principal = hub_.context.clients.control.principal();
     if (!admission_.trusts_logins() || principal.empty() || !logins_.needs_login().has_value()) return std::nullopt;
     if (principal == broker::kAnonymous) return "";
-    const std::string name = principal.substr(broker::kUserPrefix.size());
+    std::string name = principal.substr(broker::kUserPrefix.size());
     if (!broker::subject_in(principal)) return name;
     ask_for_own_roles();
     return own_roles_ ? std::optional(name + *own_roles_) : std::nullopt;

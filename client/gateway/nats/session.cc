@@ -25,6 +25,7 @@ Session::Session(Connections& all, Switchboard& board, BrokerLogins& logins, Lis
       newcomer_(std::move(newcomer)),
       next_ping_(hub_.clock.steady() + kConnectWithin) {}
 
+// NOLINTNEXTLINE(bugprone-exception-escape): only a lack of memory throws, and that ends the process anyway.
 Session::~Session() {
   life_.renew();
   while (!subscriptions_.empty()) Session::unsubscribe(subscriptions_.begin()->first);

@@ -48,7 +48,7 @@ void Site::write_auth(const std::map<std::string, std::string>& rows) {
                                                                [obstacle](const base::Result<std::uint64_t>& written) {
                                                                  *obstacle = written ? "" : written.error().message;
                                                                });
-        return key + ": " + last;
+        return std::string(key).append(": ").append(last);
       }
       return obstacle->value_or("a write has no answer");
     });
