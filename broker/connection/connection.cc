@@ -24,6 +24,8 @@ constexpr std::size_t kLingerBuffer = 4 << 10;
 
 /// A client's system takes this much by itself, even if the client reads nothing: the largest receive buffer allowed.
 constexpr std::size_t kTakenUnread = 512 << 10;
+/// A consumer of a quiet topic would need hours for that. So a client has also proved itself after so many whole replies.
+constexpr std::uint64_t kProvingReplies = 8;
 /// This much may be on its way to a client that has taken everything. The
 /// broker's system also buffers this much for a client that takes nothing.
 constexpr std::size_t kOnTheWay = 16 << 10;
@@ -200,9 +202,11 @@ ConnectionMemory::Standing Connection::standing() {
   const std::uint64_t taken = handed_bytes_ - std::min<std::uint64_t>(handed_bytes_, sent);
   const SteadyTime now = clock_.steady();
   if (untaken <= kOnTheWay || taken > taken_bytes_) taken_at_ = now;
+  if (untaken == 0 && taken > taken_bytes_) ++times_emptied_;
   taken_bytes_ = taken;
   Standing standing = untaken <= kOnTheWay ? Standing::unproven : Standing::stuck;
-  if (taken >= kTakenUnread && now - taken_at_ <= kPrompt) standing = Standing::prompt;
+  if ((taken >= kTakenUnread || times_emptied_ >= kProvingReplies) && now - taken_at_ <= kPrompt)
+    standing = Standing::prompt;
   memory_->stands(*this, standing);
   return standing;
 }

@@ -235,6 +235,7 @@ class Connection : public ConnectionMemory::Account, public std::enable_shared_f
   SteadyTime write_since_{0};
   std::uint64_t handed_bytes_ = 0;         // given to the stream, in total
   std::uint64_t taken_bytes_ = 0;          // of these: in the client's system at the last look
+  std::uint64_t times_emptied_ = 0;        // the looks at which it had taken more, and nothing was left
   SteadyTime taken_at_{0};                 // when taken_bytes_ last grew, or included everything
   std::optional<SteadyTime> frame_since_;  // when the wait for the rest of a frame began
 };

@@ -6,6 +6,7 @@ import struct
 import clients
 import wire
 from bounds import MIB, NOISE, BoundsTest, MemoryWatch, open_files_needed, scaled
+from witness import one_round
 
 
 class Readers(BoundsTest):
@@ -125,3 +126,16 @@ class SlowReadersOfLargeBatches(Readers):
                 one.close()
         self.serve("during")  # the records for closed connections stay in memory until their reads end
         self.end(f"{count} consumers of 7.5 MB batches", watch.stop())
+
+    def test_a_consumer_of_a_quiet_topic_does_not_queue_behind_them(self):
+        self.fill("large", 4, 7_500_000, {"max.message.bytes": "8000000"})
+        clients.create_topic(self.node, "quiet", partitions=1)
+        quiet = wire.Connection(self.node)
+        self.addCleanup(quiet.close)
+        for number in range(20):
+            one_round(quiet, "quiet", 0, number)
+        for _ in range(200):
+            self.lazy().send(wire.fetch(0, -1, [("large", partition, 0) for partition in range(4)], max_bytes=32 * MIB) * 3)
+        self.serve("during")
+        for number in range(20, 120):
+            self.assertEqual(one_round(quiet, "quiet", 0, number)[0], number)
