@@ -182,7 +182,8 @@ std::optional<LeaderEpoch> Appends::admit(AppendRequest& request, PendingEntry& 
                                  request.header.producer_id.value, request.header.base_sequence, first->sequence)});
   // A partition from this term has had no other leader. Its producers may continue the sequences of a deleted topic.
   if (group_.context.send && skips_batches(*partition, request.header, verdict) && group_.log.is_new_leader() &&
-      partition->created_in != group_.log.term())
+      partition->created_in != group_.log.term() &&
+      !skipping_batches_.is_retry_of_oldest(group_.log.term(), request.partition, request.header))
     return refuse(
         {Errc::not_leader, fmt::format("earlier batches of producer {} may have gone to the last leader; retry",
                                        request.header.producer_id.value)});
@@ -259,6 +260,7 @@ void Appends::place(AppendRequest request, MutableByteSpan batch, LeaderEpoch ep
   if (!group_.context.key_tables.empty()) group_.context.key_tables.submitted(request.partition, header, batch);
   if (!refused_batches_.empty() && header.idempotent() && !header.control())
     refused_batches_.taken(request.partition, header);
+  skipping_batches_.taken(request.partition, header);
   if (!is_spool(request.partition)) {
     ++group_.context.counters.appended_batches;
     if (!header.control()) group_.context.counters.appended_records += static_cast<std::uint64_t>(header.record_count);

@@ -14,6 +14,7 @@
 #include "broker/group/refused_batches.h"
 #include "broker/group/replica_context.h"
 #include "broker/group/run_gather.h"
+#include "broker/group/skipping_batches.h"
 #include "protocol/base/deadline.h"
 
 namespace sluice::broker {
@@ -99,6 +100,7 @@ class Appends {
   PartitionId gathered_;  ///< of the longest stretch of the last entry
   Deadline gather_ends_{group_.context.clock, [this] { group_.context.wake(); }};
   RefusedBatches refused_batches_;
+  SkippingBatches skipping_batches_;
   std::deque<QueuedCommand> commands_;
   std::deque<PendingEntry> pending_;  ///< submitted, not applied, ascending index
 };

@@ -29,7 +29,6 @@ void ProducerSender::answered(const std::vector<Sent>& batches, const Result<nat
     const auto* part = whole ? nullptr : &told.parts(static_cast<int>(i));
     if (part && !part->has_error()) {
       window.note_stored(batch);
-      window.has_hole = false;
       outcomes_.resolve(partition, batch, part, nullptr);
     } else {
       refused(partition, batch, whole ? *whole : to_public(part->error()));
@@ -64,17 +63,12 @@ void ProducerSender::refused(Partition& partition, const OutgoingBatchPtr& batch
   // The next layout shows whether the topic is gone or was created again.
   const bool missing = error.code == ErrorCode::unknown_topic || error.code == ErrorCode::unknown_topic_id;
   if (error.code == ErrorCode::not_leader || missing) cluster_.refresh_layout();
-  // For a minute, a new leader answers a hole with not_leader.
-  if (error.code == ErrorCode::not_leader && window.has_hole && window.outstanding == 0 &&
-      std::ranges::none_of(window.in_flight, &OutgoingBatch::ambiguous))
-    window.must_renew = true;
   if (error.retriable || missing) return retry_later(window);
   if (batch->condition && error.code != ErrorCode::invalid_producer_epoch)
     return conditional_refused(partition, batch, error);
   if (error.code == ErrorCode::unauthorized) {
     // A new identity for each denied batch would use up the node's producers. The first batch that is allowed again
     // gets out_of_order_sequence, and asks for one.
-    window.has_hole = !context_.transaction;
     const Error in_doubt = after_unanswered_attempt(error);
     return outcomes_.resolve(partition, batch, nullptr, batch->ambiguous ? &in_doubt : &error);
   }

@@ -65,7 +65,7 @@ bool ProducerSequencer::prepare(SendWindow& window, const TopicId& topic) {
   window.producer = identity_->id;
   window.epoch = identity_->epoch;
   window.next_sequence = 0;
-  window.must_renew = window.has_hole = window.is_proven = false;
+  window.must_renew = window.is_proven = false;
   for (const OutgoingBatchPtr& batch : window.in_flight) batch->reseal(number(window, *batch));
   return true;
 }

@@ -41,7 +41,6 @@ struct SendWindow {
   std::int32_t next_sequence = 0;
   std::optional<TopicId> counted_in;  ///< the topic in which next_sequence counts
   bool must_renew = false;            ///< it goes on with the next epoch only
-  bool has_hole = false;              ///< a denied batch has left its sequences unused
   bool is_proven = false;  ///< the node has stored a batch since the epoch began, and since the last bad message
 
   SteadyTime retry_at{0};

@@ -1,8 +1,10 @@
 """A node of three is killed, frozen, stopped or cut off, and the clients continue."""
+import contextlib
 import subprocess
 import urllib.request
 
 import clients
+import wire
 from broker import wait_until
 from confluent_kafka import Consumer
 from confluent_kafka.admin import NewTopic
@@ -68,6 +70,22 @@ class Records(NodesTest):
             round_trip(f"with-{nth}")
         writer.stdin.close()
         self.assertEqual(writer.wait(60), 0)
+
+    def test_a_new_leader_takes_the_retry_of_a_producer_that_it_does_not_know(self):
+        for node in self.nodes:
+            node.settings["cluster.hand_back_ms"] = "1h"
+            node.kill()
+        for node in self.nodes:
+            node.launch()
+        for node in self.nodes:
+            node.await_ready()
+        self.await_whole(*self.nodes)
+        for node in self.nodes:
+            with contextlib.closing(wire.Connection(node)) as connection:
+                for _ in range(2):
+                    connection.send(wire.produce_v3("t", 0, wire.record_batch([b"goes on"], producer=7, sequence=40)))
+                    connection.reply()
+        self.assertEqual(clients.values(self.node, "t"), [b"goes on"])
 
     def test_without_a_majority_nothing_is_acknowledged_and_afterwards_all_is_there(self):
         self.ok("produce", "t", given=b"before\n")
