@@ -138,7 +138,7 @@ Result<void> Membership::open_peers() {
   std::vector<NodeThread*> shards;
   for (const auto& thread : threads_.shards) shards.push_back(thread.get());
   return threads_.on_every_shard([&](NodeThread& thread) -> Result<void> {
-    thread.unit->connect_peers({dial_peers(thread.loop, *key), life, *auth_key, authority, exit_dismissed});
+    thread.unit->connect_peers({dial_peers(thread.loop, *key), life, *auth_key, authority, exit_dismissed, founders_});
     if (&thread != shards.front()) return {};
     thread.shared_ca = std::make_unique<SharedCa>(thread.unit->services().context(), certificates_);
     thread.peer_port = std::make_unique<PeerPort>(
@@ -192,6 +192,7 @@ Result<std::optional<pb::Joined>> Membership::ask_to_join(const ClusterKey& key,
     say_why = loop.steady() + kSayWhyEvery;
     log_info("this node waits for the nodes of cluster.join. {}", newcomer.waits_for());
   }
+  if (*outcome && !patience) founders_ = **outcome ? (**outcome)->founders() : newcomer.founders();
   return std::move(*outcome);
 }
 

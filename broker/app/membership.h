@@ -78,6 +78,7 @@ class Membership {
   ClusterKey key_;                              ///< empty while the node has no peer port
   int peer_port_ = 0;
   bool founds_ = false;
+  std::uint32_t founders_ = 0;  ///< as in ClusterView
 };
 
 }  // namespace sluice::broker

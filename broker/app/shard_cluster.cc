@@ -54,7 +54,7 @@ void ShardUnit::connect_peers(ClusterSeams seams) {
       *links_,
       {identity_.peers, identity_.level, std::move(seams.auth_key), std::move(seams.authority), remember,
        std::move(seams.dismissed), [this] { return kafka_.tell_growth(); }, [this] { native_.send_clients_away(); },
-       replicas_of(shard_.id(), identity_), std::bind_front(&ShardUnit::store_replica, this)});
+       replicas_of(shard_.id(), identity_), std::bind_front(&ShardUnit::store_replica, this), seams.founders});
 }
 
 void ShardUnit::store_replica(RaftGroupId group, bool listed, UniqueFunction<void(Result<void>)> done) {

@@ -36,6 +36,7 @@ struct ClusterSeams {
   std::string auth_key = {};                    ///< as in MemberSeams
   std::function<std::string()> authority = {};  ///< the same
   UniqueFunction<void(const Error&)> dismissed;
+  std::uint32_t founders = 0;  ///< as in ClusterView
 };
 
 struct UnitSeams {

@@ -156,6 +156,13 @@ void Newcomer::take(Asked& asked, const Result<SharedBytes>& bytes) {
            "data directory to let it join, or remove the setting"));
 }
 
+std::uint32_t Newcomer::founders() const {
+  std::set<std::string> instances;
+  for (const Asked& asked : asked_)
+    if (asked.newcomer) instances.insert(asked.newcomer->instance());
+  return static_cast<std::uint32_t>(instances.size());
+}
+
 void Newcomer::decide() {
   if (!options_.cluster_id.empty() ||
       !std::ranges::all_of(asked_, [](const Asked& asked) { return asked.newcomer.has_value(); }))

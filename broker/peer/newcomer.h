@@ -40,6 +40,8 @@ class Newcomer {
   void accept(std::unique_ptr<Stream> stream);
   /// Says for people why there is no outcome yet.
   std::string waits_for() const;
+  /// The number of listed nodes that have answered as newcomers. A node that is listed twice counts once.
+  std::uint32_t founders() const;
 
  private:
   class Exchange;

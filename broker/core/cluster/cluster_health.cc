@@ -238,7 +238,7 @@ ClusterHealth health_of(const ClusterView& view, NodeId self) {
   describe_full_groups(view, self, health);
   describe_links(view, health);
   describe_clones(view, health);
-  health.whole = !health.members.empty() && health.faults.empty() &&
+  health.whole = !health.members.empty() && health.faults.empty() && view.node_rows().size() >= view.founders() &&
                  std::ranges::all_of(health.members, [](const auto& member) { return member.state() == "up"; });
   // The controller's group comes last, because the others show which nodes were replaced.
   HealthOfGroups groups(view, health);

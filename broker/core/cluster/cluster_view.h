@@ -165,6 +165,9 @@ class ClusterView {
   /// The members that `node.json` had at the start, with their ids and addresses for peers. Their rows may need a majority to return.
   const std::vector<NodeInfo>& remembered_nodes() const { return remembered_nodes_; }
   void remember_nodes(std::vector<NodeInfo> nodes) { remembered_nodes_ = std::move(nodes); }
+  /// The number of nodes that have just formed the cluster by `cluster.join`, or 0. It is not whole until all have their rows.
+  std::uint32_t founders() const { return founders_; }
+  void set_founders(std::uint32_t count) { founders_ = count; }
   bool is_down(NodeId node) const { return down_.contains(node); }
   const std::set<NodeId>& down() const { return down_; }
   /// Whether the node is down, and was up at that time or later.
@@ -218,6 +221,7 @@ class ClusterView {
   QueueView queues_;
   std::map<NodeId, NodeInfo> node_rows_, nodes_;
   std::vector<NodeInfo> remembered_nodes_;
+  std::uint32_t founders_ = 0;
   std::set<NodeId> down_;
   std::map<NodeId, SteadyTime> down_since_;
   std::map<NodeId, NodeFaults> faults_;

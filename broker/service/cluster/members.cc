@@ -45,12 +45,16 @@ TableWrite decided_on(const TableState& table) {
   return {std::string(kNodeChangesKey), encode_number_row(static_cast<std::int64_t>(table.revision())), {}};
 }
 
-void tell_remembered_nodes(ServiceContext& context, const std::map<NodeId, PeerAddress>& peers) {
+void tell_remembered_nodes(ServiceContext& context, const std::map<NodeId, PeerAddress>& peers,
+                           std::uint32_t founders) {
   std::vector<NodeInfo> nodes;
   for (const auto& [id, peer] : peers)
     if (!peer.removed) nodes.push_back({.id = id, .kafka_host = {}, .peer_host = peer.host, .peer_port = peer.port});
   for (std::uint32_t thread = 0; thread < context.peers.size(); ++thread)
-    context.post(ShardId(thread), [nodes](ServiceContext& there) { there.view.remember_nodes(nodes); });
+    context.post(ShardId(thread), [nodes, founders](ServiceContext& there) {
+      there.view.remember_nodes(nodes);
+      there.view.set_founders(founders);
+    });
 }
 
 SharedBytes bytes_of(const pb::Joined& joined) { return SharedBytes::copy_of(as_bytes(joined.SerializeAsString())); }
@@ -98,7 +102,7 @@ void Members::connect(Peers& nodes, MemberSeams seams) {
   for (const PeerAddress& peer : seams_.peers)
     if (!from_rows.contains(peer.id) || from_rows.at(peer.id).revision <= peer.revision) take_peer(peer);
   for (const auto& [id, peer] : from_rows) take_peer(peer);
-  if (on_controller_shard()) tell_remembered_nodes(context_, peers_);
+  if (on_controller_shard()) tell_remembered_nodes(context_, peers_, seams_.founders);
   take_level(std::nullopt);
   tick();
 }
@@ -431,6 +435,7 @@ pb::Joined Members::welcome(const pb::Answer& admitted) const {
   if (admitted.number() == 0) return joined;
   joined.set_node(static_cast<std::int32_t>(admitted.number()));
   joined.set_groups(static_cast<std::uint32_t>(context_.view.groups().size()));
+  joined.set_founders(context_.view.founders());
   joined.set_only_controller(level_ >= kLevelOfGroupRows);
   for (const auto& [id, peer] : peers_) {
     if (peer.removed && joined.only_controller()) continue;  // their number has no limit, and the rows bring them

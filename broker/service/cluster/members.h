@@ -38,6 +38,7 @@ struct MemberSeams {
   std::vector<RaftGroupId> replicas = {};    ///< of this shard, as `node.json` has them
   /// Adds a replica to `node.json`, or takes it out. It calls back on this shard, and never inside the call.
   UniqueFunction<void(RaftGroupId, bool, UniqueFunction<void(Result<void>)>)> store_replica = {};
+  std::uint32_t founders = 0;  ///< as in ClusterView
 };
 
 class Members final : public PeerService {

@@ -8,6 +8,7 @@
 #include <limits>
 
 #include "broker/core/cluster/cluster.pb.h"
+#include "broker/core/cluster/cluster_health.h"
 #include "broker/core/commands.h"
 #include "protocol/base/random.h"
 #include "tests/broker/core/samples.h"
@@ -33,6 +34,16 @@ TopicId topic_id(std::uint32_t n) {
 }
 Result<void> put_topic(ClusterView& view, const TopicInfo& topic) {
   return view.apply_row(topic_row_key(topic.name), encode_topic_row(topic), topic.revision);
+}
+
+TEST(NewCluster, IsWholeOnlyWhenAllItsFoundersHaveRows) {
+  ClusterView view;
+  view.set_founders(3);
+  for (NodeId node(1); node <= NodeId(3); node = node.next()) {
+    const NodeInfo row{.id = node, .kafka_host = "m", .kafka_port = 9092 + node.value};
+    ASSERT_TRUE(view.apply_row(node_row_key(node), encode_node_row(row), 1));
+    EXPECT_EQ(health_of(view, NodeId(1)).whole, node == NodeId(3));
+  }
 }
 
 TEST(ClusterRows, GoldenBytes) {

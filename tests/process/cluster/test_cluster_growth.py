@@ -140,6 +140,7 @@ class JoinBySetting(NodesTest):
             node.launch()
         for node in nodes:
             node.await_ready()
+        self.assertEqual(len(self.await_whole(nodes[0])["nodes"]), 3)
         self.await_whole(*nodes)
         self.topic("t")
         clients.produce(nodes[2], "t", ["kept"])
