@@ -17,6 +17,10 @@ RaftConfiguration only_voter(NodeId node) { return {{node, fmt::format("node-{}"
 
 std::string Restarts::incoming_directory(RaftGroupId group) const { return directories_.unfinished_path_of(group); }
 
+std::uint64_t Restarts::room_bytes(std::uint64_t free_bytes) const {
+  return free_bytes - std::min(free_bytes, site_.options.min_free_bytes);
+}
+
 CheckpointHeader Restarts::first_header(RaftGroupId group, Term term) const {
   CheckpointHeader header;
   header.group = group;

@@ -28,6 +28,8 @@ class Restarts {
   /// The place and the header of a checkpoint for a group of which this node has no replica. A start deletes that directory.
   std::string incoming_directory(RaftGroupId group) const;
   CheckpointHeader first_header(RaftGroupId group, Term term) const;
+  /// Incoming groups can take so much of a disk with this free space, before it counts as full.
+  std::uint64_t room_bytes(std::uint64_t free_bytes) const;
 
   /// Restarts the own replica with its whole log, or else the one in the incoming directory. Its log gets at least this
   /// term. These two block. Errors: those of the disk.

@@ -27,8 +27,8 @@ const archive::ManifestName* newest_point(const ListedSeries& series, archive::P
 tl::unexpected<Error> several_series(archive::Site& site, const std::vector<ListedSeries>& all, std::int64_t until_ms) {
   std::string text = fmt::format(
       "the archive has {} series, so --at needs one of their points. A cluster that came back with "
-      "empty disks has the newest one.\n",
-      all.size());
+      "empty disks has the newest one.{}\n",
+      all.size(), until_ms == INT64_MAX ? "" : " These have an exact point up to that time:");
   for (const ListedSeries& series : all)
     if (const auto* const point = newest_point(series, archive::PointKind::exact, until_ms)) {
       const auto manifest = archive::read_manifest(site, *point);

@@ -158,8 +158,9 @@ std::vector<std::string> Restore::plan(WallTime now) const {
   said.emplace_back("All later writes are lost. Users and rights that were removed since then are back.");
   std::set<std::string> expiring;
   for (const auto& [key, topic] : view_.topics())
-    if (const TopicSettings& set = topic.settings;
-        set.deletes() && set.retention_ms >= 0 && set.retention_ms < 2 * age_ms && !topic.internal && !set.has_share())
+    if (const TopicSettings& set = topic.settings; set.deletes() && set.retention_ms >= 0 &&
+                                                   set.retention_ms < 2 * age_ms && !topic.internal &&
+                                                   !set.has_share() && set.storage == TopicStorage::log)
       expiring.insert(topic.name);
   if (!expiring.empty())
     said.push_back(fmt::format("Retention soon deletes most records of these topics: {}. A --drill keeps them.",

@@ -84,6 +84,13 @@ Result<void> lock_new_directory(const Settings& settings, std::vector<DirectoryL
   return done;
 }
 
+/// The newest point, and that of an hour ago, may be others by now. Empty: there is none, or `at` still means the same.
+std::string point_to_continue(const NodeIdentity& identity, std::string_view at) {
+  constexpr std::string_view kFlag = "--at ";
+  if (!identity.restoring.starts_with(kFlag) || !(at.empty() || at.starts_with('-'))) return {};
+  return identity.restoring.substr(kFlag.size(), identity.restoring.find(' ', kFlag.size()) - kFlag.size());
+}
+
 void print_steps_after_restore(const Settings& settings, const RecoverFlags& flags) {
   if (flags.drill)
     return fmt::print(
@@ -121,8 +128,14 @@ Result<void> recover_from_archive(Settings settings, const RecoverFlags& flags) 
   const auto node = read_identity(site.disk, settings.data_dir).value_or(std::nullopt);
   const ListedSeries* const own =
       flags.verify && flags.at.empty() && node ? series_of_cluster(*all, node->identity.cluster_id) : nullptr;
-  auto point = choose_point(site, *all, own != nullptr ? own->name : flags.at, time_of_restore());
+  const std::string begun = node && !flags.verify ? point_to_continue(node->identity, flags.at) : "";
+  auto point = choose_point(site, *all,
+                            !begun.empty()   ? begun
+                            : own != nullptr ? own->name
+                                             : flags.at,
+                            time_of_restore());
   if (!point) return fail(point.error());
+  if (!begun.empty()) point->note = "The directory has an unfinished restore of this point, which goes on.";
 
   const auto cluster_key = flags.nodes == 1 || settings.cluster_join.empty()
                                ? sasl::random_bytes(site.random, TlsKey::kBytes)

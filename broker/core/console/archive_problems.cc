@@ -10,7 +10,8 @@ namespace sluice::broker {
 std::vector<Problem> problems_of_archive(const ArchiveStatus& archive, bool is_on_data_disk) {
   using enum Problem::Severity;
   std::vector<Problem> found;
-  if (archive.is_behind() || (archive.keeps_failing && !archive.exact))
+  // An operator who has asked for a point in vain must not hear that all is well.
+  if (archive.is_behind() || (archive.keeps_failing && (!archive.exact || archive.wanted_round > archive.exact->round)))
     found.push_back({"archive_behind", warning,
                      fmt::format("{}: {}",
                                  archive.exact ? fmt::format("the archive's newest exact point is {} old",

@@ -52,7 +52,9 @@ Nanos Archivist::first_delay() const {
 
 void Archivist::look() {
   const pb::ArchiveRow row = archive_row(context_);
-  if (at_store_since_ && context_.clock.steady() - *at_store_since_ > kStoreHangsAfter) {
+  // A job may wait behind a sweep's listing of a whole group.
+  const Nanos patience = kStoreHangsAfter + Millis(row.most_chunks());
+  if (at_store_since_ && context_.clock.steady() - *at_store_since_ > patience) {
     at_store_since_ = context_.clock.steady();
     note_obstacle(fmt::format("{} does not answer node {}; check its server and the network",
                               context_.options.archive.url, context_.options.node.value),

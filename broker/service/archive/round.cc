@@ -9,7 +9,7 @@ namespace {
 
 constexpr Nanos kLeadersGetReadyWithin = std::chrono::seconds(5);
 constexpr Nanos kSilentLeaderDropsOutAfter = std::chrono::seconds(10);
-/// Beyond the longest upload, for its last objects.
+/// Beyond the longest upload, for each of its last objects.
 constexpr Nanos kUploadEndsWithin = std::chrono::minutes(5);
 
 }  // namespace
@@ -73,6 +73,10 @@ void Round::take(NodeId node, const pb::RoundAnswer& answer) {
   for (const auto& state : answer.groups()) {
     const auto group = static_cast<int>(state.group());
     if (!std::ranges::binary_search(leader.groups, group) || states_.groups()[group].ended()) continue;
+    // On a slow link, the last objects of many groups take long. Only an upload without progress hangs.
+    if (state.done_bytes() > states_.groups()[group].done_bytes())
+      step_began_ =
+          std::max<SteadyTime>(step_began_, context_.clock.steady() - context_.options.archive.longest_upload);
     (*states_.mutable_groups())[group] = state;
     leader.heard = context_.clock.steady();
   }

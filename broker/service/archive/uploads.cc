@@ -97,6 +97,13 @@ void Uploads::step(Task& task) {
   using enum archive::Upload::Haste;
   const RaftGroupId group = task.order.folder.group;
   if (replica_of(task) == nullptr) return end(task, task.mark->why_lost);
+  // An upload has its group's last part in memory, so large ones take turns.
+  if (!task.upload) {
+    std::uint64_t held_bytes = 0;
+    for (const auto& [id, other] : tasks_)
+      if (other.upload && other.order.last_part) held_bytes += other.order.last_part->size_bytes;
+    if (held_bytes > task.order.options.object_bytes / 8) return step_after(task, Millis(10));
+  }
   if (!at_workers_.insert(group).second) return step_after(task, Millis(100));
   if (!task.upload) {
     task.order.checkpoint = task.mark->index;

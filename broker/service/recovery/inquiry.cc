@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "broker/archive/part.h"
 #include "broker/archive/series.h"
 #include "broker/core/cluster/cluster_words.h"
 #include "broker/service/archive/archive_rows.h"
@@ -16,6 +17,18 @@ namespace {
 
 /// An election, or the restart of a node, takes less.
 constexpr Nanos kLostAfter = std::chrono::seconds(10);
+constexpr Nanos kPartsAreCheckedWithin = std::chrono::seconds(15);
+
+/// False also if the store can't tell.
+bool lacks_objects(archive::Site& site, RaftGroupId group, const GroupRestart& restart) {
+  const archive::GroupFolder folder{restart.series, group};
+  const auto part = archive::read_part(site, folder, archive::object_of(part_of(restart).object()));
+  if (!part) return archive::is_loss(part.error());
+  const auto listing = site.store.list(folder.path());
+  return listing && std::ranges::any_of(part->objects(), [&](const archive::ObjectRef& object) {
+           return !archive::is_listed(*listing, folder, object);
+         });
+}
 
 class Inquiry : public std::enable_shared_from_this<Inquiry> {
  public:
@@ -110,7 +123,7 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
       closing.push_back({group, restart_of(group, row)});
       is_sure &= row.is_closed() || 2 * std::ranges::count_if(voters, is_lost) >= std::ssize(voters);
     }
-    if (is_sure || now - began_ > kLostAfter) return decide(answers, closing);
+    if (is_sure || now - began_ > kLostAfter) return check_parts(answers, std::move(closing));
     context_.clock.call_after(Millis(250), [self = shared_from_this()] { self->poll(); });
   }
 
@@ -125,6 +138,38 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
     restart.series = series_;
     restart.part = last.SerializeAsString();
     return restart;
+  }
+
+  /// A part that lacks objects must not replace a replica, which may have their records.
+  void check_parts(const MemberPoll& answers, std::vector<PlannedRestart> closing) {
+    std::set<RaftGroupId> replacing;
+    for (const PlannedRestart& one : choose_sources(context_, answers, closing))
+      if (one.restart.from == GroupRestart::From::part &&
+          std::ranges::any_of(answers.groups.at(one.group), [](const auto& at) { return at.second.has_replica(); }))
+        replacing.insert(one.group);
+    archive::Workers* const workers = context_.service<ArchiveService>().workers();
+    if (replacing.empty() || workers == nullptr) return decide(answers, closing);
+    const auto go_on = [weak = weak_from_this(), answers](const std::vector<PlannedRestart>& checked) {
+      if (const auto self = weak.lock(); self && !std::exchange(self->has_checked_parts_, true))
+        self->decide(answers, checked);
+    };
+    context_.clock.call_after(kPartsAreCheckedWithin, [kept = shared_from_this(), go_on, closing] { go_on(closing); });
+    workers->run(
+        archive::Workers::Lane::control,
+        [replacing, closing](archive::Site& site) mutable {
+          for (PlannedRestart& one : closing)
+            if (replacing.contains(one.group) && lacks_objects(site, one.group, one.restart)) one.restart.part.clear();
+          return closing;
+        },
+        go_on);
+  }
+
+  /// Two nodes acknowledge a write from one disk.
+  bool ends_failover() const {
+    const auto is_member = [](const auto& row) { return row.second.state == NodeState::member; };
+    const auto stays = [&](const auto& row) { return is_member(row) && !is_gone(row.first); };
+    return std::cmp_greater_equal(std::ranges::count_if(view_.node_rows(), is_member), kMostVoters) &&
+           std::cmp_less(std::ranges::count_if(view_.node_rows(), stays), kMostVoters);
   }
 
   void decide(const MemberPoll& answers, const std::vector<PlannedRestart>& closing) {
@@ -153,6 +198,10 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
                                  row.restart->from == GroupRestart::From::part ? part_of(*row.restart).time_ms() : 0};
       plan.push_back(row.restart->source == NodeId() ? choose_sources(context_, answers, {known}).front() : known);
     }
+    if (plan.empty() && ends_failover())
+      return refuse(
+          "all Raft groups have their majority, and fewer than three nodes would remain. Let another node join, and "
+          "then run `sluice node remove`");
     std::ranges::sort(plan, {}, &PlannedRestart::group);
     if (order_.dry_run) return done_(std::move(plan));
     std::vector<TableWrite> writes;
@@ -205,6 +254,7 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
   std::string series_;
   Result<pb::ArchiveManifest> manifest_;  ///< empty without an archive
   std::set<RaftGroupId> led_;
+  bool has_checked_parts_ = false;
 };
 
 }  // namespace

@@ -66,12 +66,15 @@ void PartCopy::open() {
   if (!part.ParseFromString(restart_.part)) part.Clear();
   const auto job = [folder = archive::GroupFolder{restart_.series, group_}, part,
                     directory = directory_](archive::Site& site) {
+    auto fill = storage::remove_file_tree(site.disk, directory)
+                    .and_then([&] { return site.disk.make_dirs(directory); })
+                    .and_then([&] {
+                      return archive::GroupFill::open(site, folder, archive::object_of(part.object()), directory);
+                    });
     // With a wrong key or folder, each object would look lost.
-    Result<void> ready = archive::check_marker(site, folder.series);
-    if (ready) ready = storage::remove_file_tree(site.disk, directory);
-    if (ready) ready = site.disk.make_dirs(directory);
-    return ready.and_then(
-        [&] { return archive::GroupFill::open(site, folder, archive::object_of(part.object()), directory); });
+    if (!fill && archive::is_loss(fill.error()))
+      if (const auto own = archive::check_marker(site, folder.series); !own) fill = fail(own.error());
+    return fill;
   };
   workers_.run(archive::Workers::Lane::data, job,
                life_.guard([this](const Result<std::shared_ptr<archive::GroupFill>>& fill) {

@@ -117,7 +117,8 @@ pb::RecoveryAnswer RecoveryService::answer(const pb::RecoveryQuestion& question)
   look();
   for (const auto& [node, row] : context_.view.node_rows())
     if (context_.id == kFirstShard && context_.nodes->reachable(node, kControllerGroup)) told.add_reached(node.value);
-  if (const auto space = context_.shard->disk_space()) told.set_free_bytes(space->free_bytes);
+  if (const auto space = context_.shard->disk_space())
+    told.set_free_bytes(context_.shard->restarts().room_bytes(space->free_bytes));
   for (const auto& [group, row] : context_.view.group_rows()) {
     if (context_.shard_of(group) != context_.id) continue;
     pb::RecoveryAnswer::Group& state = *told.add_groups();

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include "broker/core/cluster/cluster_words.h"
+#include "broker/service/archive/archive_rows.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/log.h"
 #include "protocol/base/size_text.h"
@@ -33,10 +34,12 @@ void Restarter::step() {
   poll_members(context_, question_, {}, life_.guard([this](const MemberPoll& poll) { take(poll); }));
 }
 
-/// A row keeps its part until the group has its voters.
+/// A row keeps its part until the group has its voters, and the cluster's own series has a point.
 void Restarter::end_restarts() {
+  const pb::ArchiveRow archive = archive_row(context_);
+  const bool awaits_point = !context_.options.archive.url.empty() && !archive.has_exact() && !archive.has_mixed();
   for (auto [group, row] : context_.view.group_rows())
-    if (row.restart && context_.view.leadership(group).ready &&
+    if (row.restart && (row.restart->part.empty() || !awaits_point) && context_.view.leadership(group).ready &&
         context_.view.leadership(group).term >= row.restart->term &&
         context_.view.replicas(group, context_.options.node).voters.size() >= kMostVoters) {
       row.restart.reset();
@@ -134,6 +137,7 @@ std::string Restarter::await_sources(const MemberPoll& poll) {
   std::uint64_t done_bytes = 0, total_bytes = 0;
   std::size_t ready = 0;
   std::string obstacle;
+  bool lacks_room = false;
   std::vector<std::uint32_t> damaged;
   for (const auto& [group, row] : closed_) {
     const NodeId source = row.restart->source;
@@ -148,11 +152,12 @@ std::string Restarter::await_sources(const MemberPoll& poll) {
     ready += state.leads() && all_follow(poll, group, row) ? 1 : 0;
     if (!state.obstacle().empty())
       obstacle = fmt::format(" Node {} can't go on with group {}: {}.", source.value, group.value, state.obstacle());
+    lacks_room |= !state.leads() && !state.obstacle().empty() && context_.view.faults(source).disk_full;
     if (state.is_damaged() && std::ranges::count(recovery_.accepted(), group.value) == 0)
       damaged.push_back(group.value);
   }
   if (ready == closed_.size()) return {};
-  recovery_.set_needs_operator(!damaged.empty());
+  recovery_.set_needs_operator(lacks_room || !damaged.empty());
   if (!damaged.empty())
     obstacle += fmt::format(
         " The archive is damaged. Put its objects back, or give their records up with `sluice cluster recover "

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "broker/service/spool/lost_places.h"
+
 namespace sluice::broker {
 namespace {
 
@@ -21,9 +23,17 @@ void read_log_of(SpoolSite& site, const PartitionId& log, Offset from, std::size
   site.replica().read(log, from, bytes, site.guarded(std::move(took)), isolation);
 }
 
+/// A restore writes fillers in place of lost batches, and the runs still name their places.
+std::optional<OffsetRange> places_of_filler(const SharedBytes& batch) {
+  const auto header = parse_batch_header(batch);
+  return header && header->filler() ? std::optional(OffsetRange{header->base_offset, header->next_offset()})
+                                    : std::nullopt;
+}
+
 Result<void> add_to_page(SpoolPage& page, const std::vector<SharedBytes>& batches, const PageRange& range) {
   Offset next = range.first;
   for (const SharedBytes& batch : batches) {
+    if (places_of_filler(batch)) break;
     const auto jobs = read_spool_batch(batch);
     if (!jobs) return fail(jobs.error());
     // No checksum covers a batch's offset.
@@ -43,6 +53,12 @@ void fill_page(SpoolSite& site, SpoolPage page, PageRange range, bool wholly, Pa
       site, *site.state().spool, range.first, range.bytes, Isolation::read_uncommitted,
       [&site, page = std::move(page), range, wholly, done = std::move(done)](const Result<ReadResult>& read) mutable {
         if (!read) return done(fail(read.error()));
+        if (const auto lost = places_of_filler(read->batches.front())) {
+          give_up_places(site, *lost);
+          return site.commit([done = std::move(done)]() mutable {
+            done(fail(Errc::not_ready, "the queue has given up lost jobs meanwhile; retry"));
+          });
+        }
         if (auto added = add_to_page(page, read->batches, range); !added) return done(fail(added.error()));
         range.first = page.jobs.back().place.next();
         if (!wholly || range.first > range.last) return done(std::move(page));

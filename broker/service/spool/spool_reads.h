@@ -1,5 +1,6 @@
 // Reads the jobs of a spool, and the records of open jobs. Each callback is guarded by the site, and comes in a later step.
-// The board may have changed by then. Errors: those of Replica::read(); not_ready (the log's start has passed the jobs).
+// The board may have changed by then. Errors: those of Replica::read(); not_ready (the log's start has passed the jobs,
+// or they were lost, and are given up now).
 #pragma once
 
 #include <span>

@@ -47,6 +47,7 @@ class Points(WithOrders):
     def test_a_missing_folder_is_a_problem_until_it_is_back(self):
         self.folder.rename(self.scratch / "away")
         self.refused("archive", "now", says=[str(self.folder), "mount"])
+        wait_until(lambda: "archive_behind" in self.problems(), "the status knows of the failed wish")
         self.node.settings["archive.every_ms"] = "1000"
         self.node.restart()
         self.assertIn("mount", wait_until(lambda: self.problems().get("archive_behind"), "the problem"))
@@ -120,6 +121,35 @@ class Restores(WithOrders):
         self.recover("--yes", "--at", self.first, status=1, says=["unfinished restore"])
         self.recover("--yes", "--accept-lost", groups)
         self.assertEqual(committed(self.node.start()), [b"before", b"after"])
+
+    def test_a_queue_goes_on_without_the_lost_jobs_of_its_spool(self):
+        def spool(value, offset):
+            self.ok("produce", "mail", value, "--delay", "30d")
+            self.ok("topic", "trim", "mail", "--before", str(offset + 1), "--yes")
+            self.point()
+        self.ok("queue", "create", "mailer", "--topic", self.topic("mail", "--partitions", "1"))
+        known = set(self.objects())
+        spool("lost", 0)
+        packs = [name for name in set(self.objects()) - known if name.endswith("-pack") and "/group-0/" not in name]
+        spool("kept", 1)
+        for name in packs:
+            self.remove_object(name)
+        self.rebuild(self.node)
+        self.recover("--yes", "--accept-lost", self.recover("--yes", status=1, says=["spool"]).err.split()[-1])
+        self.node.start()
+        self.ok("queue", "redrive", "mailer", "--waiting", "--yes")
+        self.assertEqual(self.ok("work", "mail", "--queue", "mailer", "--until-empty", "--", "cat").lines(), ["kept"])
+        self.assertIn("1 job", self.problems()["queue_lost"])
+
+    def test_an_interrupted_drill_keeps_its_point_although_a_newer_one_has_come(self):
+        [name] = [name for name in self.objects() if name.endswith("-pack") and "/group-0/" not in name]
+        content, drill = (self.folder / name).read_bytes(), self.machine(start=False)
+        (self.folder / name).write_bytes(content[:-4] + b"flip")
+        self.recover("--yes", "--drill", node=drill, status=1, says=["lacks the offsets"])
+        (self.folder / name).write_bytes(content)
+        self.point()
+        self.recover("--yes", "--drill", node=drill, says=[self.first, "unfinished restore"])
+        self.assertEqual(clients.values(drill.start(), "orders"), [b"readable text"])
 
     def test_a_drill_has_the_named_topics_and_stays_alone(self):
         self.ok("produce", self.topic("other", "--partitions", "1"), "left out")

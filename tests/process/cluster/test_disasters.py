@@ -105,6 +105,46 @@ class LostNodes(ArchiveTest):
         wait_until(lambda: committed(self.node, partitions=partitions) == [b"new"] * 14, "no half of the transaction", LIMIT_S, 0.5)
         self.assertEqual(len(self.await_whole(self.node)["nodes"]), 3)
 
+    def test_a_part_without_its_objects_does_not_replace_a_lagging_replica(self):
+        nodes = self.listed_nodes(5)
+        lagging, *lost = holders_of_a_group(nodes)
+        self.node = next(node for node in nodes if node not in (lagging, *lost))
+        self.topic("t", "--partitions", "14")
+        self.await_whole(self.node)
+        lagging.terminate()
+        for partition in range(14):
+            clients.produce(self.node, "t", [b"archived"], partition)
+        self.point()
+        for node in lost:
+            node.kill()
+        lagging.start()
+        command = ("cluster", "recover", "--lost", ",".join(str(id_of(node)) for node in lost))
+        wait_until(lambda: b"Group 1 begins again from the archive" in self.run_cli(*command, "--dry-run").out, "the part is newer", LIMIT_S)
+        for name in self.objects():
+            if name.endswith("-pack") and "/group-1/" in name:
+                self.remove_object(name)
+        self.assertIn(f"Group 1 begins again from its replica on node {id_of(lagging)}", self.ok(*command, "--yes").out.decode())
+
+    def test_three_nodes_do_not_become_two(self):
+        nodes = self.listed_nodes(3, **{"archive.url": ""})
+        nodes[2].kill()
+        self.refused("cluster", "recover", "--lost", str(id_of(nodes[2])), "--yes", says=["fewer than three nodes", "node remove"])
+
+    def test_a_restore_on_several_nodes_needs_no_marker(self):
+        nodes = self.listed_nodes(3)
+        self.topic("orders", "--partitions", "1")
+        values = self.fill()
+        self.point()
+        for node in nodes:
+            self.rebuild(node)
+        for name in self.objects():
+            if name.endswith("/marker"):
+                self.remove_object(name)
+        self.recover("--nodes", "3", "--yes")
+        self.start_all(nodes)
+        self.await_whole(self.node)
+        self.assertTrue(clients.values(self.node, "orders") == values)
+
     def test_two_survivors_take_the_missing_groups_from_the_archive(self):
         nodes = self.listed_nodes(5)
         self.topic("t", "--partitions", "14")
