@@ -17,6 +17,7 @@
 #include "client/cli/backup/backup_json.h"
 #include "client/cli/backup/backup_platform.h"
 #include "client/cli/backup/backup_queues.h"
+#include "client/cli/backup/restore_topic.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/verbs.h"
 #include "protocol/platform/bucket_names.h"
@@ -238,6 +239,12 @@ int back_up(Session& session, const BackupOptions& given) {
   Backup backup{cluster->cluster_id, wall_ms(), {}, {}};
   if (auto problem = enter_topics(session, admin, *topics, backup))
     return session.complain(problem->what, problem->next);
+  if (auto problem = check_reach(session, admin, backup))
+    return session.complain(problem->what + "; there is no backup", problem->next);
+  for (const TopicInfo& topic : *topics)
+    if (backup.find(topic.name) != nullptr && is_unfinished(topic))
+      backup.warnings.push_back(fmt::format(
+          "'{}' is left by a restore that did not end, so it lacks records and its own settings", topic.name));
   Destination target(given.directory);
   Progress progress(session.terminal.err, "backed up");
   Crew crew(interrupt, progress);
@@ -274,7 +281,7 @@ int back_up(Session& session, const BackupOptions& given) {
                                name, records == 1 ? "was" : "were", records == 1 ? "is" : "are"));
   drop_other_positions(backup);
   lower_positions(backup);
-  fit_queues(backup);
+  fit_queues(given.directory, backup);
   store_cut(std::move(cut), backup);
   if (auto problem = target.keep()) return failed(*problem);
   const int status = finish(session, given, backup);

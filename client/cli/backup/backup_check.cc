@@ -9,6 +9,7 @@
 #include "client/cli/backup/backup_partition.h"
 #include "client/cli/backup/bucket_contents.h"
 #include "client/cli/base/output.h"
+#include "protocol/native/connection_line.h"
 #include "protocol/platform/bucket_names.h"
 
 namespace sluice::cli {
@@ -32,10 +33,26 @@ void check_objects(const std::filesystem::path& directory, const Backup& backup,
 
 }  // namespace
 
+Outcome check_reach(const Session& session, const Admin& admin, const Backup& backup, std::string_view other_way) {
+  const auto chosen = session.choose_broker();
+  if (!chosen || chosen->addresses.empty() ||
+      native::form_of_broker(chosen->addresses.front()) != native::BrokerForm::socket)
+    return {};
+  if (backup.topics.empty()) return {};
+  const auto cluster = admin.cluster_status(session.timeout()).get();
+  if (!cluster && cluster.error().code != ErrorCode::unsupported)
+    return Problem{"cannot list the nodes: " + cluster.error().message, std::string(cluster.error().advice())};
+  if (!cluster || cluster->members.size() <= 1) return {};
+  return Problem{
+      fmt::format("the cluster has {} nodes, and an admin socket reaches only its own node", cluster->members.size()),
+      fmt::format("use an address or a connection line{}", other_way)};
+}
+
 BackupCheck check_backup(const std::filesystem::path& directory, const Backup& backup, std::int64_t now_ms,
                          Crew& crew) {
   BackupCheck found;
   found.too_old.resize(backup.topics.size());
+  found.largest_bytes.resize(backup.topics.size());
   std::vector<std::pair<std::size_t, std::size_t>> partitions;
   for (std::size_t topic = 0; topic < backup.topics.size(); ++topic)
     for (std::size_t index = 0; index < backup.topics[topic].partitions.size(); ++index)
@@ -68,6 +85,7 @@ BackupCheck check_backup(const std::filesystem::path& directory, const Backup& b
     const std::lock_guard lock(mutex);
     if (problem) found.problems.push_back(std::move(*problem));
     found.plain_bytes += bytes;
+    found.largest_bytes[partitions[nth].first] = std::max(found.largest_bytes[partitions[nth].first], bytes);
     found.too_old[partitions[nth].first] += too_old;
   });
   for (const BackupBucket& bucket : buckets)

@@ -12,11 +12,16 @@
 
 namespace sluice::cli {
 
+/// Refuses an admin socket in a cluster, where any member may lead a topic or coordinate its groups. Users and settings need
+/// no other connection. `other_way` ends the advice.
+Outcome check_reach(const Session& session, const Admin& admin, const Backup& backup, std::string_view other_way = {});
+
 struct BackupCheck {
   std::vector<Problem> problems;       ///< one for each damaged partition
   std::vector<std::uint64_t> too_old;  ///< for each topic: the number of records that are older than its retention
   std::vector<std::string> warnings;   ///< about objects that lack chunks, although the files are sound
-  std::uint64_t plain_bytes = 0;       ///< at most so many for all records, without compression
+  std::vector<std::uint64_t> largest_bytes;  ///< for each topic: the `plain_bytes` of its largest partition
+  std::uint64_t plain_bytes = 0;             ///< at most so many for all records, without compression
 };
 /// `now_ms` is the time from which the age of records counts.
 BackupCheck check_backup(const std::filesystem::path& directory, const Backup& backup, std::int64_t now_ms, Crew& crew);

@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
+#include "client/cli/backup/backup_partition.h"
 #include "protocol/platform/job_id.h"
 #include "protocol/platform/job_key.h"
 
@@ -83,11 +85,28 @@ struct UnsavedJobs {
   std::uint64_t without_record = 0, dead = 0, repeated = 0;
 };
 
-void fit_jobs(const BackupPartition& records, SavedJobs& saved, UnsavedJobs& unsaved) {
+/// A job in the spool outlives the compaction of its record. Returns the number of such jobs, and removes them.
+std::uint64_t drop_compacted_jobs(const std::filesystem::path& directory, const BackupPartition& records,
+                                  SavedJobs& saved) {
+  if (records.gaps == 0 || saved.jobs.empty()) return 0;
+  std::set<std::int64_t> missing;
+  for (const SavedJobs::Job& job : saved.jobs) missing.insert(job.offset);
+  ReadMemory memory;
+  const Outcome unreadable = read_partition(directory, saved.topic, static_cast<std::size_t>(saved.partition), records,
+                                            memory, [&](const RecordView& record) {
+                                              missing.erase(record.offset.value);
+                                              return record.offset.value < saved.jobs.back().offset;
+                                            });
+  return unreadable ? 0 : std::erase_if(saved.jobs, [&](const auto& job) { return missing.contains(job.offset); });
+}
+
+void fit_jobs(const std::filesystem::path& directory, const BackupPartition& records, SavedJobs& saved,
+              UnsavedJobs& unsaved) {
   std::vector<SavedJobs::Job>& jobs = saved.jobs;
   saved.next_offset = std::min(saved.next_offset, records.end);
   unsaved.without_record +=
       std::erase_if(jobs, [&](const auto& job) { return job.offset < records.start || job.offset >= records.end; });
+  unsaved.without_record += drop_compacted_jobs(directory, records, saved);
   std::size_t excess = jobs.size() - std::min(jobs.size(), kMostSavedJobs);
   unsaved.dead += std::erase_if(jobs, [&](const auto& job) {
     const bool goes = excess != 0 && job.state == "dead";
@@ -111,6 +130,12 @@ void ask_queues(const Session& session, const Admin& admin, Backup& backup) {
   const auto queues = admin.list_queues({}, session.timeout()).get();
   if (!queues && queues.error().code != ErrorCode::unsupported) backup.lacks("all queues", queues.error().message);
   if (!queues) return;
+  // The broker's lists leave out what the user may not see, without an error.
+  if (const auto own = admin.auth_status(false, session.timeout()).get(); own && own->requires_login && !own->complete)
+    backup.warnings.push_back(
+        fmt::format("the backup has only the queues and consumer groups that {} may see, so the jobs of others can run "
+                    "again after a restore. The right --monitor shows all",
+                    own->principal));
   const auto is_copied = [&](const std::string& topic) { return backup.find(topic) != nullptr; };
   for (const QueueInfo& listed : *queues) {
     if (!backup.platform && std::ranges::none_of(listed.topics, is_copied)) continue;
@@ -126,7 +151,7 @@ void ask_queues(const Session& session, const Admin& admin, Backup& backup) {
   }
 }
 
-void fit_queues(Backup& backup) {
+void fit_queues(const std::filesystem::path& directory, Backup& backup) {
   for (BackupQueue& queue : backup.queues) {
     // The topic may have grown since it was listed.
     std::erase_if(queue.partitions, [&](const SavedJobs& saved) {
@@ -135,7 +160,8 @@ void fit_queues(Backup& backup) {
     });
     UnsavedJobs unsaved;
     for (SavedJobs& saved : queue.partitions)
-      fit_jobs(backup.find(saved.topic)->partitions[static_cast<std::size_t>(saved.partition)], saved, unsaved);
+      fit_jobs(directory, backup.find(saved.topic)->partitions[static_cast<std::size_t>(saved.partition)], saved,
+               unsaved);
     if (unsaved.without_record != 0)
       backup.warnings.push_back(
           fmt::format("the backup lacks {} of the queue '{}', because the topic has deleted the records",

@@ -12,6 +12,6 @@ namespace sluice::cli {
 /// Call this before the cut, so that the output of each finished job is in the backup.
 void ask_queues(const Session& session, const Admin& admin, Backup& backup);
 /// Drops the jobs that a restore could not bring back, and warns of them. The records are copied by now.
-void fit_queues(Backup& backup);
+void fit_queues(const std::filesystem::path& directory, Backup& backup);
 
 }  // namespace sluice::cli

@@ -20,7 +20,6 @@
 #include "client/cli/base/moment.h"
 #include "client/cli/gateway/webhook_queue.h"
 #include "client/cli/verbs.h"
-#include "protocol/native/connection_line.h"
 #include "protocol/platform/bucket_names.h"
 #include "protocol/platform/setting_units.h"
 
@@ -110,7 +109,7 @@ Outcome meet_existing(const Session& session, const Admin& admin, const RestoreO
   if (!existing.empty() && !given.skip_existing)
     return Problem{fmt::format("{} {} already", names_text(existing), existing.size() == 1 ? "exists" : "exist"),
                    "delete what is to be replaced, name the topics to restore, or leave those that exist as they are "
-                   "with --skip-existing" +
+                   "with --skip-existing. `sluice backup` first saves what producers have written since" +
                        of_buckets};
   std::erase_if(backup.topics,
                 [&](const BackupTopic& topic) { return std::ranges::binary_search(existing, topic.name); });
@@ -119,22 +118,6 @@ Outcome meet_existing(const Session& session, const Admin& admin, const RestoreO
       session.note(fmt::format("the queue '{}' is not restored in the topics that exist", visible(queue.name)));
   drop_other_positions(backup);
   return {};
-}
-
-/// Any member of a cluster may come to lead a new topic. Users and settings need no other connection.
-Outcome check_reach(const Session& session, const Admin& admin, const Backup& backup) {
-  const auto chosen = session.choose_broker();
-  if (!chosen || chosen->addresses.empty() ||
-      native::form_of_broker(chosen->addresses.front()) != native::BrokerForm::socket)
-    return {};
-  if (backup.topics.empty()) return {};
-  const auto cluster = admin.cluster_status(session.timeout()).get();
-  if (!cluster && cluster.error().code != ErrorCode::unsupported)
-    return Problem{"cannot list the nodes: " + cluster.error().message, std::string(cluster.error().advice())};
-  if (!cluster || cluster->members.size() <= 1) return {};
-  return Problem{
-      fmt::format("the cluster has {} nodes, and an admin socket reaches only its own node", cluster->members.size()),
-      "use an address or a connection line, or restore into the first node before the others join"};
 }
 
 /// Asks the broker whether it would create the topics.
@@ -180,6 +163,24 @@ void warn_of_old(const Session& session, const BackupCheck& found) {
                   "  next:   keep them with --set retention.ms=-1",
                   count_of(records, "record"), count_of(static_cast<std::uint64_t>(topics), "topic"),
                   records == 1 ? "is" : "are", records == 1 ? "it" : "them"));
+}
+
+/// The broker of the backup may have had no such default.
+void warn_of_large(const Session& session, const Admin& admin, const Backup& backup, const BackupCheck& found) {
+  const std::string name = "retention.bytes";
+  std::map<std::string, std::string> defaults;
+  if (ask_defaults(session, admin, defaults) || !defaults.contains(name)) return;
+  const std::int64_t most_bytes = std::strtoll(defaults[name].c_str(), nullptr, 10);
+  std::vector<std::string> large;
+  for (std::size_t nth = 0; const BackupTopic& topic : backup.topics)
+    if (std::cmp_greater(found.largest_bytes[nth++], most_bytes) && most_bytes >= 0 && topic.has_policy("delete") &&
+        std::ranges::count(topic.settings, name, &Setting::name) == 0)
+      large.push_back(topic.name);
+  if (!large.empty())
+    session.note(fmt::format(
+        "warning: this broker's default for retention.bytes can delete records of {} soon after the restore.\n"
+        "  next:   keep them with --set retention.bytes=-1",
+        names_text(large)));
 }
 
 // ---- The restore ----
@@ -315,7 +316,8 @@ int restore(Session& session, const RestoreOptions& given) {
   std::set<std::string> saved_queues;
   for (const BackupQueue& queue : backup.queues) saved_queues.insert(queue.name);
   if (auto problem = meet_existing(session, admin, given, backup)) return refused(*problem);
-  if (auto problem = check_reach(session, admin, backup)) return refused(*problem);
+  if (auto problem = check_reach(session, admin, backup, ", or restore into the first node before the others join"))
+    return refused(*problem);
   if (auto problem = check_groups(session, admin, backup)) return refused(*problem);
   if (auto problem = check_queues(session, admin, backup)) return refused(*problem);
   if (auto problem = ask_for_room(session, admin, backup)) return refused(*problem);
@@ -342,6 +344,7 @@ int restore(Session& session, const RestoreOptions& given) {
   if (auto problem = ask_for_disk_space(session, admin, given.directory, backup, found.plain_bytes))
     return refused(*problem);
   warn_of_old(session, found);
+  warn_of_large(session, admin, backup, found);
   for (const std::string& warning : found.warnings) session.note(warning);
   warn_of_lacks(session, backup);
   if (given.dry_run) {

@@ -14,6 +14,12 @@ bool has_its_webhook(const Backup& backup, const BackupQueue& queue, const Queue
   return there == nullptr ? backup.platform.has_value() : there->topics.empty() && !queue.partitions.empty();
 }
 
+/// A gateway becomes a worker of a webhook's queue as soon as its topic is back.
+bool has_running_gateway(const Session& session, const Admin& admin, const std::string& webhook_queue) {
+  const auto set = admin.catalog(webhook_queue.substr(0, webhook_queue.find('.')), session.timeout()).get();
+  return set && !set->instances.empty();
+}
+
 Problem queue_not_restored(const BackupQueue& queue, const Error& why) {
   return {fmt::format("the queue '{}' cannot be restored: {}", visible(queue.name), why.message),
           "correct that, or leave the queues and the positions out with --without-groups"};
@@ -35,6 +41,10 @@ Outcome check_queues(const Session& session, const Admin& admin, Backup& backup)
                                visible(queue.name)));
       continue;
     }
+    if (told && is_webhook_queue(queue.name) && has_running_gateway(session, admin, queue.name))
+      return Problem{
+          fmt::format("a gateway works on the queue '{}', so its jobs cannot be restored", visible(queue.name)),
+          "stop the gateways, or remove the webhook and add it again after the restore"};
     if (told && !told->workers.empty())
       return Problem{fmt::format("the queue '{}' has {}, so its jobs cannot be restored", visible(queue.name),
                                  count_of(told->workers.size(), "worker")),

@@ -36,6 +36,44 @@ class Outages(NodesTest):
         self.assertEqual(self.ok("consume", "good").lines(), ["kept"])
 
 
+class OtherBrokersAndUsers(NodesTest):
+    def test_a_default_that_would_delete_restored_records_is_named(self):
+        self.machine()
+        for topic, count in ("large", 30), ("small", 1):
+            clients.produce(self.node, self.topic(topic, "--partitions", "1"), [bytes(64 << 10)] * count)
+        self.ok("backup", self.scratch / "copy")
+        self.node = self.machine()
+        self.ok("cluster", "defaults", "--set", "retention.bytes=1MiB", "--yes")
+        notes = self.ok("restore", self.scratch / "copy", "--dry-run").err
+        self.assertRegex(notes, r"retention.bytes can delete records of '?large'? soon")
+        self.assertNotIn("retention.bytes", self.ok("restore", self.scratch / "copy", "--set", "retention.bytes=-1").err)
+
+    def test_the_admin_socket_of_a_member_makes_no_backup_without_positions(self):
+        self.machine()
+        self.ok("produce", "mail", "one", "--create")
+        for node in self.grow():
+            self.refused("backup", self.scratch / "copy", "--broker", str(node.data), says=["admin socket", "there is no backup"])
+
+    def test_the_rest_of_an_interrupted_restore_is_named(self):
+        self.machine()
+        self.ok("produce", "mail", "one", "--create")
+        self.ok("backup", self.scratch / "copy")
+        self.node = self.machine()
+        gate = self.enterContext(contextlib.closing(Gate("ALTER_TOPIC")))
+        gate.broker_port = self.node.native_port
+        self.start("restore", self.scratch / "copy", "--timeout", "120", f"--broker=127.0.0.1:{gate.port}")
+        self.assertTrue(gate.reached.wait(60), "the topic is about to get its settings")
+        self.assertIn("left by a restore that did not end", self.ok("backup", self.scratch / "part").err)
+
+    def test_a_user_is_told_that_it_may_not_see_all_queues(self):
+        self.machine({"auth.new_directory": "guarded"})
+        self.at(self.node, "topic", "create", "mail")
+        for name, flags in ("reader", []), ("watcher", ["--monitor"]):
+            line = self.at(self.node, "auth", "user", "add", name, "--own", "mail", *flags, "--format", "json").json()["line"]
+            notes = self.ok("backup", self.scratch / name, "mail", SLUICE_BROKER=line).err
+            self.assertEqual("only the queues and consumer groups" in notes, not flags, notes)
+
+
 class Transactions(GapsSetUp, CliTest):
     def test_a_commit_during_the_backup_brings_its_output_and_its_position(self):
         self.ok("produce", self.topic("in"), "0")

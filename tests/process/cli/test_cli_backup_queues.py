@@ -88,6 +88,18 @@ class QueuesInBackups(GapsSetUp, QueueTest):
         self.assertEqual([job["record"]["value"] for job in self.jobs()], ["kept"])
         self.ok("queue", "describe", "unused")
 
+    def test_a_job_whose_record_is_compacted_away_is_named(self):
+        self.topic("mail", "--partitions", "1", "--compact", "--set", "max.compaction.lag.ms=1s")
+        self.ok("queue", "create", "mailer", "--topic", "mail")
+        self.ok("produce", "mail", "--delay", "30d", "--key-delimiter", ":", given=b"a:gone\nb:kept\n")
+        self.ok("produce", "mail", "done", "--key", "a")
+        self.ok("produce", "mail", "done", "--key", "c")
+        self.drain("true")
+        wait_until(lambda: self.ok("consume", "mail").lines() == ["kept", "done", "done"], "the pass", 120, 0.5)
+        for notes in self.move():
+            self.assertIn("lacks 1 waiting or dead job of the queue 'mailer'", notes)
+        self.assertEqual([job["record"]["value"] for job in self.jobs()], ["kept"])
+
     def test_too_many_open_jobs_cost_a_repeat_but_no_job(self):
         self.queue()
         self.ok("produce", "mail", "--delay", "30d", given=b"later\n" * 5_010)

@@ -88,6 +88,19 @@ class Posts(WithReceiver, GatewayTest):
         self.await_queue(done=3)
         self.assertEqual((len(self.receiver.seen), gateway.metric('webhook_deliveries_total{webhook="acme"}')), (1, 1))
 
+    def test_a_restore_of_its_topic_begins_only_without_gateways(self):
+        self.webhook()
+        self.produce("waits")
+        self.local(f"backup {self.scratch}/copy {TOPIC}")
+        self.local(f"topic delete {TOPIC} --yes")
+        gateway = self.gateway(*ALLOW)
+        wait_until(lambda: b"sluice-gateway" in self.local("service list").out, "the gateway is listed")
+        self.refused("restore", self.scratch / "copy", says=["stop the gateways", "nothing was changed"])
+        gateway.stop()
+        wait_until(lambda: self.run_cli("restore", self.scratch / "copy").status == 0, "the restore")
+        self.gateway(*ALLOW)
+        self.assertEqual(self.receiver.take().body, b"waits")
+
     def test_https_needs_a_known_ca(self):
         pair = make_pair(self.scratch, "receiver")
         self.receiver = Receiver(self, pair)
