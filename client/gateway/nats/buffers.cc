@@ -54,13 +54,11 @@ std::vector<SharedBytes> Output::take(std::size_t enough_bytes) {
 }
 
 MutableByteSpan Input::room(std::size_t wanted_bytes, CountedMemory& memory, std::size_t most_bytes) {
-  // A client gets a large block only after it has sent some of the bytes that it announces.
-  const bool is_large = unused_.size() >= kBusyBufferBytes;
-  const std::size_t bytes = is_large ? wanted_bytes : unused_.size() < usual_bytes_ ? usual_bytes_ : kBusyBufferBytes;
+  const std::size_t bytes = is_large() ? wanted_bytes : unused_.size() < usual_bytes_ ? usual_bytes_ : kBusyBufferBytes;
   const CountedMemory::Block old = block_;
   if (bytes != block_bytes_) {
-    if (is_large && memory.used_bytes() + bytes > most_bytes) return {};
-    block_ = is_large ? memory.allocate(bytes) : CountedMemory::Block(new char[bytes]);
+    if (is_large() && memory.used_bytes() + bytes > most_bytes) return {};
+    block_ = is_large() ? memory.allocate(bytes) : CountedMemory::Block(new char[bytes]);
     block_bytes_ = bytes;
   }
   if (unused_.data() != block_.get()) std::ranges::copy(unused_, block_.get());

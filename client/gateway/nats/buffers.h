@@ -55,6 +55,8 @@ class Input {
   /// kBusyBufferBytes count in `memory`. The result is empty if such a one has to wait for `most_bytes`.
   MutableByteSpan room(std::size_t wanted_bytes, CountedMemory& memory, std::size_t most_bytes);
   void received(std::size_t bytes);
+  /// A client gets a large block only after it has sent some of the bytes that it announces.
+  bool is_large() const { return unused_.size() >= kBusyBufferBytes; }
 
  private:
   CountedMemory::Block block_;

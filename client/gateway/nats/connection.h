@@ -69,6 +69,7 @@ class Connections {
 
   Hub& hub;
   CountedMemory input_memory;
+  SteadyTime input_lacked{0};  ///< when a client has last waited for that memory
 
  private:
   friend class Connection;

@@ -19,7 +19,7 @@ class Feeds {
   /// The interest has lost its last member.
   void remove(const Interest& interest);
   void review();
-  bool lacks_room() const { return lacks_room_; }
+  bool has_room_again() const { return lacks_room_ && feeds_.size() < hub_.options.feeds; }
 
  private:
   struct Key {

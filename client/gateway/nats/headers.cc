@@ -53,10 +53,12 @@ void add_header(std::string& block, std::string_view name, std::string_view valu
 }
 
 void add_headers_of(std::string& block, const Record& record) {
+  const std::vector<Header> headers = record.headers();
+  if (!record.key && headers.empty()) return;
   const std::string own = block;
   const std::vector<Header> taken = headers_in(own);
   if (record.key) add_header(block, kKeyHeader, *record.key);
-  for (const Header& header : record.headers())
+  for (const Header& header : headers)
     if (!same_word(header.key, kKeyHeader) &&
         std::ranges::none_of(taken, [&](const Header& one) { return same_word(one.key, header.key); }))
       add_header(block, header.key, header.value.value_or(""));

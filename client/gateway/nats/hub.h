@@ -49,6 +49,7 @@ class Hub {
   NatsFigures figures = {.listen = options.listen};
   /// A receiver that falls behind sets it during a delivery. The source of that message then rests for so long.
   Nanos wanted_pause{0};
+  std::uint64_t unfit_matches = 0;  ///< counts the subscriptions that have matched a message without a right to it
   bool drains = false;
 
  private:

@@ -38,6 +38,9 @@ class Interests {
  public:
   using ByKey = std::map<std::string, Interest, std::less<>>;
 
+  /// Each message that matches costs a check for each of them, and such a SUB needs no right.
+  static constexpr std::size_t kMostWildcardGroups = 1'000;
+
   explicit Interests(Users& users) : users_(users) {}
 
   /// Returns the interest with this key, which may be new; nullptr: the key is malformed.
@@ -56,12 +59,15 @@ class Interests {
     tree_.match(subject, found_);
     for (SubjectTree::Entry* const entry : found_) visit(static_cast<Interest&>(*entry));
   }
+  /// Whether a SUB would be the user's first in its queue group, among too many groups with this wildcard pattern.
+  bool has_too_many_groups(std::string_view pattern, std::string_view queue_group, const User& user);
   std::size_t words() const { return tree_.nodes(); }
 
  private:
   Users& users_;
   std::map<std::uint64_t, ByKey> by_gateway_;
   SubjectTree tree_;
+  std::map<std::pair<std::string, std::uint64_t>, std::size_t> wildcard_groups_;  ///< here, by pattern and user
   std::vector<SubjectTree::Entry*> found_;
 };
 

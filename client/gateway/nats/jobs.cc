@@ -102,12 +102,18 @@ class Jobs::HeldJob final : public Duty {
   bool on_reply(const Envelope& reply) override {
     using enum JobReply::Kind;
     const Asker asker{std::string(reply.msg.reply), reply.sender};
-    if (job_.lost() || !user_->may_work(queue_->name) || !user_->may_consume(job_.record().topic)) {
+    if (!user_->may_work(queue_->name) || !user_->may_consume(job_.record().topic)) {
       job_.postpone({}, end({}));
       jobs_.router_.answer_no_responders(asker);
       return true;
     }
     JobReply told = parse_job_reply(reply.msg.body);
+    // With `per_key`, the broker waits for the outcome of a job that has outlasted the queue's timeout.
+    if (told.kind == in_progress && job_.lost()) {
+      job_.retry("the job has outlasted its lease or the queue's timeout", {}, end({}));
+      jobs_.router_.answer_no_responders(asker);
+      return true;
+    }
     // The services of NATS' clients report a failure in a header, with an empty body.
     for (const Header& header : headers_in(reply.msg.headers))
       if (header.key == "Nats-Service-Error") told = {retry, std::string(*header.value)};

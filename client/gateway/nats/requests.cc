@@ -75,12 +75,19 @@ void Requests::call(Connection& from, const Msg& msg, bool has_listeners) {
   from.unanswered_bytes += bytes;
   Request request{subject, std::string(msg.body), owned_headers_in(msg.headers)};
   request.headers.push_back({std::string(kPrincipalHeader), from.user->principal});
-  hub_.client.request(std::move(request), kCallPatience)
-      .then(hub_.context.on_loop(life_, [=, this](const Result<Reply>& reply) {
-        unanswered_bytes_ -= bytes;
-        if (Connection* const asking = connections_.find(asker.connection)) asking->unanswered_bytes -= bytes;
-        pass_reply(asker, subject, has_listeners, reply);
-      }));
+  const auto take = hub_.context.on_loop(life_, [=, this](const Result<Reply>& reply) {
+    unanswered_bytes_ -= bytes;
+    if (Connection* const asking = connections_.find(asker.connection)) asking->unanswered_bytes -= bytes;
+    pass_reply(asker, subject, has_listeners, reply);
+    lanes_.end(subject, bytes);
+  });
+  lanes_.begin(
+      subject, bytes, [this, take, request = std::move(request), ends = hub_.clock.steady() + kCallPatience]() mutable {
+        const auto left = std::chrono::duration_cast<Millis>(ends - hub_.clock.steady());
+        if (left <= Millis(0))
+          return take(Result<Reply>(Error{ErrorCode::busy, "its server has not answered the earlier requests"}));
+        hub_.client.request(std::move(request), left).then(take);
+      });
 }
 
 void Requests::pass_reply(const Asker& asker, const std::string& subject, bool has_listeners,
@@ -104,6 +111,8 @@ void Requests::pass_reply(const Asker& asker, const std::string& subject, bool h
 }
 
 void Requests::answer_error(const Asker& asker, int code, std::string text) {
+  // A client without headers would take it for an empty reply.
+  if (const Connection* const asking = connections_.find(asker.connection); asking && !asking->options.headers) return;
   text = to_utf8(text.substr(0, kMostLineBytes));
   std::ranges::replace_if(text, [](unsigned char c) { return c < ' ' || c == 0x7f; }, ' ');
   std::string headers;

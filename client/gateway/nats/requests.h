@@ -4,6 +4,7 @@
 // Invariants: only the gateway writes kPrincipalHeader. Nothing is retried. Thread safety: the loop's thread. Owner: Port.
 #pragma once
 
+#include "client/gateway/nats/call_lanes.h"
 #include "client/gateway/nats/router.h"
 #include "client/gateway/nats/topics.h"
 
@@ -25,7 +26,7 @@ class Requests {
   void update(const Interest& interest, const Hold& hold = {});
   /// The same for all subjects.
   void review();
-  bool lacks_room() const { return lacks_room_; }
+  bool has_room_again() const { return lacks_room_ && services_.size() < hub_.options.services; }
 
  private:
   struct Service {
@@ -49,6 +50,7 @@ class Requests {
   Router& router_;
   Topics& topics_;
   std::map<std::string, Service> services_;
+  CallLanes lanes_;
   std::size_t unanswered_bytes_ = 0;
   bool lacks_room_ = false;
   Lifetime life_;

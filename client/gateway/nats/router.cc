@@ -20,15 +20,18 @@ Router::Reached Router::spread(const Envelope& envelope, Delivery& delivery) {
   const bool is_private = is_inbox(envelope.msg.subject), is_request = !envelope.msg.reply.empty();
   const std::uint64_t owner = is_private ? take_owner(delivery.msg.subject, envelope.sender) : 0;
   const std::string_view subject = delivery.msg.subject;
-  const auto may_receive = [&](const User& user) {
-    if (is_private) return user.id == owner;
-    return is_discovery(subject) || (is_request ? user.may_serve(subject) : user.may_consume(subject));
+  // The sender needs no right for these subjects. So they must not reach a stranger's pattern such as `*.reserve`.
+  const auto may_receive = [&](const Interest& interest) {
+    const User& user = *interest.user;
+    if (is_private) return user.id == owner && (owner == envelope.sender || is_inbox(interest.pattern));
+    if (is_discovery(subject)) return user.id == envelope.sender || is_discovery(interest.pattern);
+    return is_request ? user.may_serve(subject) : user.may_consume(subject);
   };
   Reached reached = Reached::nobody;
   candidates_.clear();
   choices_.clear();
   interests_.for_each_match(subject, [&](Interest& interest) {
-    if (!may_receive(*interest.user) || members_of(interest, delivery.unheard) == 0) return;
+    if (!may_receive(interest) || members_of(interest, delivery.unheard) == 0) return void(++hub_.unfit_matches);
     const bool is_plain = interest.queue_group.empty();
     reached = std::max(reached, is_plain && !interest.is_literal ? Reached::listeners : Reached::servers);
     if (!is_plain)

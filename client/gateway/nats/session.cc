@@ -10,6 +10,8 @@ namespace {
 
 constexpr Nanos kConnectWithin = std::chrono::seconds(10), kPingEvery = std::chrono::seconds(20);
 constexpr Nanos kLongestHold = std::chrono::seconds(2), kLastWordsWithin = std::chrono::seconds(2);
+/// It counts only while other clients wait for that memory.
+constexpr Nanos kLargeMessageWithin = std::chrono::seconds(2);
 constexpr unsigned kMostOpenPings = 2;
 constexpr std::size_t kMostInputBytes = 256U << 20;
 constexpr std::string_view kWrongLogin = "Authorization Violation";
@@ -78,7 +80,11 @@ void Session::on_first_bytes() {
 
 void Session::read(std::size_t wanted_bytes) {
   const MutableByteSpan room = input_.room(wanted_bytes, all_.input_memory, kMostInputBytes);
-  if (room.empty()) return resume_.set(Millis(10));
+  if (room.empty()) {
+    all_.input_lacked = hub_.clock.steady();
+    return resume_.set(Millis(10));
+  }
+  large_since_ = input_.is_large() ? std::min(large_since_, hub_.clock.steady()) : SteadyTime::max();
   state_ = State::reading;
   stream_->read_some(room, [this](const base::Result<std::size_t>& bytes) {
     if (!bytes) return bytes.error().code == Errc::malformed ? close("protocol", bytes.error().message) : close();
@@ -93,13 +99,14 @@ void Session::read(std::size_t wanted_bytes) {
 void Session::run_commands() {
   // One read can have thousands of messages, each for thousands of subscribers.
   constexpr std::uint64_t kDeliveriesOfATurn = 20'000;
-  const std::uint64_t turn_ends = hub_.figures.delivered + kDeliveriesOfATurn;
+  const auto work = [this] { return hub_.figures.delivered + hub_.unfit_matches; };
+  const std::uint64_t turn_ends = work() + kDeliveriesOfATurn;
   hub_.wanted_pause = {};
   while (state_ == State::waiting && !is_closed()) {
     const Command command = parse_command(input_.unused(), user ? hub_.options.max_payload_bytes : kMostLineBytes);
     if (command.verb == Verb::incomplete)
       return hub_.wanted_pause > Nanos(0) ? resume_.set(hub_.wanted_pause) : read(command.size_bytes);
-    if (hub_.figures.delivered > turn_ends) return resume_.set(std::max(hub_.wanted_pause, Nanos(1)));
+    if (work() > turn_ends) return resume_.set(std::max(hub_.wanted_pause, Nanos(1)));
     open_pings_ = 0;
     if (!run(command)) return;
     input_.unused().remove_prefix(command.size_bytes);
@@ -108,7 +115,9 @@ void Session::run_commands() {
 
 bool Session::run(const Command& command) {
   if (!user && command.verb != Verb::connect) return end_with("login", kWrongLogin, "it has sent no CONNECT"), false;
-  if (!hold_.expired() && (command.verb == Verb::pub || command.verb == Verb::hpub || command.verb == Verb::ping)) {
+  // An UNSUB waits, too. Otherwise a client could begin subscriptions at the broker faster than these end.
+  if (!hold_.expired() && (command.verb == Verb::pub || command.verb == Verb::hpub || command.verb == Verb::ping ||
+                           (command.verb == Verb::unsub && command.count == 0))) {
     if (hub_.clock.steady() < hold_ends_) return resume_.set(hold_ends_ - hub_.clock.steady()), false;
     hold_.reset();
   }
@@ -160,10 +169,11 @@ Hold Session::hold() {
 void Session::subscribe(const Command& command) {
   const std::string_view pattern = command.msg.subject;
   if (subscriptions_.contains(command.text)) return acknowledge();
-  if (!is_valid_pattern(pattern)) return send("-ERR 'Invalid Subject'\r\n");
+  if (pattern.size() > kMostLineBytes || !is_valid_pattern(pattern)) return send("-ERR 'Invalid Subject'\r\n");
   const std::size_t most = hub_.options.subscriptions / 4;
-  const std::string objection = subscriptions_.size() < most ? board_.objection_to_subscription(*user, pattern)
-                                                             : fmt::format("a connection takes {} subscriptions", most);
+  const std::string objection = subscriptions_.size() < most
+                                    ? board_.objection_to_subscription(*user, pattern, command.queue_group)
+                                    : fmt::format("a connection takes {} subscriptions", most);
   if (!objection.empty()) return refuse("Subscription", pattern, command.queue_group, objection);
   acknowledge();
   auto& [sid, subscription] = *subscriptions_.emplace(command.text, Subscription{*this}).first;
@@ -228,6 +238,8 @@ void Session::look() {
   if (state_ == State::ending) return now >= ends_ ? close() : is_drained() ? on_drained() : void();
   if (now >= ends_) wind_down();
   if (caller_ && hub_.clock.wall().count() >= caller_->expires_ms) return review_login();
+  if (state_ == State::reading && large_since_ < all_.input_lacked - kLargeMessageWithin)
+    return close("slow", "the memory for large messages is full, and it sends its own too slowly");
   if (now < next_ping_) return;
   if (newcomer_) return close("no_connect", "it has sent no CONNECT in time");
   next_ping_ = now + kPingEvery;
@@ -241,7 +253,7 @@ void Session::end_after(Nanos time) {
   if (options.protocol == 1 && state_ != State::ending) send_info();
 }
 
-/// The other members of its queue groups take over first, so that it can answer its last requests.
+/// The other members of its queue groups take over first, so that it can answer its last requests. An only member serves to its end.
 void Session::wind_down() {
   constexpr Nanos kLastRepliesWithin = Millis(250);
   const SteadyTime now = hub_.clock.steady();
@@ -251,8 +263,7 @@ void Session::wind_down() {
     has_left_groups_ = true;
     ends_ = now + kLastRepliesWithin;
     for (auto next = subscriptions_.begin(); next != subscriptions_.end();)
-      if (const Subscription& one = next++->second; one.interest != nullptr && !one.interest->queue_group.empty())
-        unsubscribe(one.sid);
+      if (const Subscription& one = next++->second; board_.has_substitute(one)) unsubscribe(one.sid);
   } else if (duties.empty() && state_ != State::waiting) {
     // A close between two commands loses nothing. A client that never pauses gets only its last acknowledgements.
     if (unstored_bytes + unanswered_bytes == 0 && input_.unused().empty() && !stream_->has_unread() && is_drained())

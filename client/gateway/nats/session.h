@@ -60,6 +60,7 @@ class Session final : public Connection {
   std::map<std::string, Subscription, std::less<>> subscriptions_;  ///< by sid
   std::weak_ptr<void> hold_;
   SteadyTime hold_ends_{0}, next_ping_, ends_ = SteadyTime::max();
+  SteadyTime large_since_ = SteadyTime::max();  ///< when its present command has got counted memory
   Deadline resume_{hub_.clock, [this] { run_commands(); }};
 };
 

@@ -41,11 +41,11 @@ std::string Switchboard::objection_to_message(const User& user, const Msg& msg, 
   if (is_discovery(msg.subject)) return user.may_monitor() ? "" : user.lacks("--monitor");
   const bool calls = !is_topic && !msg.reply.empty();
   if (calls ? user.may_call(msg.subject) : user.may_produce(msg.subject)) return objection_to_name(msg.subject);
-  if (is_own_topic(msg.subject)) return objection_to_name(msg.subject);
+  if (is_own_topic(msg.subject) || msg.subject.starts_with(kWorkPrefix)) return objection_to_name(msg.subject);
   if (msg.reply.empty()) return user.lacks("--produce", msg.subject);
   // The answer must not tell a stranger whether a topic exists.
   if (!user.may_describe(msg.subject))
-    return "a topic needs --produce. For a request, " + user.lacks("--call", msg.subject);
+    return "if this is a topic, it needs --produce instead. For a request, " + user.lacks("--call", msg.subject);
   return calls ? "no topic has this name. For a request, " + user.lacks("--call", msg.subject)
                : user.lacks("--produce", msg.subject);
 }
@@ -85,7 +85,8 @@ void Switchboard::publish_live(Connection& from, const Msg& msg) {
 
 // ---- SUB ----
 
-std::string Switchboard::objection_to_subscription(const User& user, std::string_view pattern) {
+std::string Switchboard::objection_to_subscription(const User& user, std::string_view pattern,
+                                                   std::string_view queue_group) {
   if (hub_.figures.subscriptions >= hub_.options.subscriptions || text_bytes_ >= kMostSubscribedBytes ||
       interests_.words() >= kMostSubscribedWords) {
     std::string limit = fmt::format("a gateway takes {} subscriptions, with {} MiB of text and {} words",
@@ -93,6 +94,8 @@ std::string Switchboard::objection_to_subscription(const User& user, std::string
     hub_.report_limit(limit);
     return limit;
   }
+  if (interests_.has_too_many_groups(pattern, queue_group, user))
+    return fmt::format("a user takes {} queue groups with one wildcard pattern", Interests::kMostWildcardGroups);
   if (pattern.starts_with(kWorkPrefix)) return jobs_.objection(user, std::string(pattern.substr(kWorkPrefix.size())));
   if (is_own_topic(pattern)) return objection_to_name(pattern);
   if (is_inbox(pattern) || is_discovery(pattern) || !is_literal(pattern)) return {};
@@ -130,6 +133,16 @@ void Switchboard::unsubscribe(Subscription& subscription) {
   interests_.erase(interest);
 }
 
+bool Switchboard::has_substitute(const Subscription& subscription) {
+  const Interest* const own = subscription.interest;
+  if (own == nullptr || own->queue_group.empty()) return false;
+  std::uint64_t members = 0;
+  interests_.for_each_match(own->pattern, [&](const Interest& other) {
+    if (other.queue_group == own->queue_group) members += other.remote_members + other.members.size();
+  });
+  return members > 1;
+}
+
 void Switchboard::review() {
   topics_.follow();
   feeds_.review();
@@ -138,8 +151,8 @@ void Switchboard::review() {
 }
 
 void Switchboard::look() {
-  if (feeds_.lacks_room()) feeds_.review();
-  if (requests_.lacks_room()) requests_.review();
+  if (feeds_.has_room_again()) feeds_.review();
+  if (requests_.has_room_again()) requests_.review();
 }
 
 void Switchboard::add_figures(NatsFigures& figures) const {

@@ -16,10 +16,12 @@ class Switchboard {
   /// Returns false if the client has to wait. The message has then had no effect.
   bool publish(Connection& from, Msg msg);
   /// Returns the reason why the user can't have this subscription; empty: there is none.
-  std::string objection_to_subscription(const User& user, std::string_view pattern);
+  std::string objection_to_subscription(const User& user, std::string_view pattern, std::string_view queue_group);
   /// It may refuse and end the subscription.
   void subscribe(Subscription& subscription, std::string_view pattern, std::string_view queue_group, const Hold& hold);
   void unsubscribe(Subscription& subscription);
+  /// Whether its queue group has another member for its subjects, at any gateway.
+  bool has_substitute(const Subscription& subscription);
   void end_duties_of(Connection& connection) { inboxes_.end_duties_of(connection); }
 
   /// After a change of rights or topics, and when the gateway begins to drain.

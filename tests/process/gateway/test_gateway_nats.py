@@ -7,6 +7,7 @@ from broker import wait_until
 from certificates import make_pair
 from cli import LIMIT_S
 from gateways import GatewayTest
+from native_client import NativeClient
 from nats_wire import WithNats, pub
 
 NO_RESPONDERS = {"status": "503"}
@@ -103,6 +104,15 @@ class Bridges(WithNats, GatewayTest):
             self.local("topic delete news.today --yes")
         self.assertEqual(client.say(), [])
 
+    def test_a_client_that_keeps_subscribing_takes_no_place_of_another(self):
+        self.local("topic create other")
+        restless = self.client()
+        restless.send(*["SUB other team 1", "UNSUB 1"] * 1_500)
+        reader = self.client("SUB mail 1")
+        reader.send(pub("mail", b"one"))
+        self.assertEqual((reader.next().body, restless.say()), (b"one", []))
+        self.assertNotIn("get no records", self.front.log())
+
     def test_requests_pass_in_both_directions(self):
         server = self.client("SUB stock.reserve stock 1")
         for answer, status, text in ((lambda to: server.send(pub(to, b"done")), 0, b"done"),
@@ -135,6 +145,16 @@ class Bridges(WithNats, GatewayTest):
         self.assertEqual(worker.ask(job.reply, b"+TERM no such user").headers, {})
         self.assertIn(b"no such user", self.local("queue peek mailer --dead --json").out)
 
+    def test_a_job_that_outlasts_the_timeout_uses_its_attempts(self):
+        self.local("queue create keyed --topic mail per_key=1 timeout=1s attempts=2 backoff=1ms")
+        worker, other = self.client("SUB $WORK.keyed 1"), self.client()
+        other.send(pub("mail", b"hangs", sluice_key="a"), pub("mail", b"next", sluice_key="a"))
+        for attempt in "12":
+            job = worker.next()
+            self.assertEqual((job.body, job.headers["sluice-attempt"]), (b"hangs", attempt))
+            wait_until(lambda: other.ask(job.reply, b"+WPI").headers == NO_RESPONDERS, "the timeout")
+        self.assertEqual(worker.next().body, b"next")
+
     def test_a_stop_gives_the_held_job_back(self):
         worker = self.client("SUB $WORK.mailer 1")
         worker.send(pub("mail", b"one"))
@@ -155,7 +175,29 @@ class BadClients(WithNats, GatewayTest):
                             ("CONNECT " + "[" * 30_000, unknown), ("PUB a 1048577", "Maximum Payload Violation"),
                             ("SUB " + "a" * 5_000, "Maximum Control Line Exceeded")):
             self.assertEqual(self.client().say(sent), [f"-ERR '{error}'", None])
+        self.assertEqual(self.client().say(b"SUB " + b"a" * 4_097 + b" 1\n"), ["-ERR 'Invalid Subject'"])
         self.assertEqual(bystander.say(), [])
+
+    def test_half_sent_messages_give_their_memory_to_whole_ones(self):
+        front = self.port("--nats-max-payload", "8MiB")
+        for _ in range(40):
+            self.client().send(pub("a", bytes(8 << 20))[:100_000])
+        self.assertEqual(len(self.client("SUB a 1").say(pub("a", bytes(8 << 20)))[0].body), 8 << 20)
+        wait_until(lambda: front.metric('nats_closes_total{cause="slow"}'), "the count")
+
+    def test_a_server_that_hangs_holds_up_no_other_subject(self):
+        self.port()
+        self.start("reply", "prices", "--echo")
+        with NativeClient(self.node.native_port) as hung:
+            hung.ask("SERVE", subject=b"hangs", max_in_flight=1_000)
+            flood, client = self.client(), self.client()
+            wait_until(lambda: client.ask("prices", b"pears").body == b"pears", "the native server answers")
+            self.assertEqual(flood.say(*[pub("hangs", b"", flood.inbox)] * 600), [])
+            self.assertEqual((client.ask("prices", b"plums").body, flood.say()), (b"plums", []))
+            plain = self.client(headers=False)
+            self.assertEqual(plain.say(pub("hangs", b"", plain.inbox)), [])
+        self.assertEqual({bool(flood.next().headers) for _ in range(600)}, {True})
+        self.assertEqual(plain.ask("prices", b"figs").body, b"figs", "a failure is no empty reply")
 
     def test_a_slow_subscriber_is_closed_without_an_error(self):
         front = self.port()
@@ -171,6 +213,9 @@ class BadClients(WithNats, GatewayTest):
         self.assert_refused(idle, "SUB b last", "50000 subscriptions")
         server = self.client(*(f"SUB s.{nth} team {nth}" for nth in range(1_001)))
         front.await_problem("nats_limit")
+        self.assertEqual(server.say(*(f"SUB w.> team{nth} w{nth}" for nth in range(1_000)), "SUB w.> team0 again"), [])
+        self.assert_refused(server, "SUB w.> further last", "1000 queue groups")
+        self.assertEqual(server.say("UNSUB w1", "SUB w.> further last"), [])
         self.assertIsNone(self.client(greet=False).info)
         self.assertEqual((idle.say(pub("s.1000", b"x", "_INBOX.a")), server.next().body), ([], b"x"))
 

@@ -65,6 +65,14 @@ class TwoUsers(WithNats, GuardedGatewayTest):
         for words in ("consume sluice-gateway.nats", "produce sluice-gateway.nats x", "topic delete sluice-gateway.nats --yes"):
             self.refused(*words.split(), status=78, says=["--gateway sluice-gateway"], SLUICE_BROKER=self.lines["bob"])
 
+    def test_subjects_without_a_right_reach_no_wildcard_of_another_user(self):
+        self.local("auth allow bob --monitor")
+        ann, bob = self.of("ann", "SUB *.open team 1", "SUB $SRV.PING 2"), self.of("bob")
+        mark = ann.ask("ann.open").reply.removesuffix(ann.inbox)
+        wait_until(lambda: not bob.say(pub("$SRV.PING")), "bob may ask")
+        bob.send(pub(f"{mark}_INBOX.open", b"", bob.inbox), pub("$SRV.open", b"", bob.inbox), pub("ann.open", b"last", bob.inbox))
+        self.assertEqual([ann.next().subject for _ in "12"], ["$SRV.PING", "ann.open"])
+
     def test_logins_limits_and_revocations(self):
         self.assertEqual(self.client(greet=False).say("SUB > 1"), WRONG_LOGIN)
         for login in ({}, {"auth_token": "wrong"}, {"user": "ann", "pass": self.secrets["bob"]}):

@@ -105,6 +105,20 @@ TEST_F(TimedNats, AGatewayThatStopsLosesNoRequest) {
   EXPECT_EQ(replies["2"].size(), 1'000U);
 }
 
+TEST_F(TimedNats, AnOnlyServerKeepsItsRequestsUntilItsGatewayClosesIt) {
+  begin(2);
+  NatsClient& server = open("ann", "SUB ann.ask team 1\r\n", 1);
+  NatsClient& caller = open("ann");
+  site->gateways[1]->stop();
+  std::size_t asked = 0;
+  for (; asked < 1'000 && server.is_open(); ++asked) {
+    caller.publish("ann.ask", "", "_INBOX.a");
+    site->scheduler.run_for(20ms);
+  }
+  ASSERT_FALSE(server.is_open());
+  EXPECT_GE(replies["1"].size() + 2, asked);
+}
+
 TEST_F(TimedNats, RecordsAndJobsGoOnWhenTheGatewayHasItsRightsAgain) {
   start({.nodes = 3, .nats = NatsOptions()});
   add_nats_users(*site);
