@@ -30,8 +30,8 @@ int show_archive(Session& session, const ArchiveFlags& given) {
   if (archive->url.empty())
     return session.complain("this broker has no archive", "set archive.url and archive.key_file on all nodes");
   const int printed = print_archive(session, given, *archive);
-  return printed == kDone && (!archive->exact || archive->behind || !archive->broken_points.empty()) ? kUnsafe
-                                                                                                     : printed;
+  const bool is_behind = !archive->exact || archive->behind || archive->failed_round > archive->exact->round;
+  return printed == kDone && (is_behind || !archive->broken_points.empty()) ? kUnsafe : printed;
 }
 
 int make_point(Session& session, const ArchiveFlags& given) {
@@ -70,7 +70,7 @@ Command archive_verbs(Session& session) {
   status.details = {
       "The exit status is for scripts: 0 the newest exact point is younger than three intervals; 1 no broker answers, "
       "or it "
-      "has no archive; 3 that point is older or missing, or a point is damaged."};
+      "has no archive; 3 that point is older or missing, `archive now` has failed, or a point is damaged."};
   status.flags = {output_flag(given->output)};
   status.examples = {{"sluice archive status", "how much a disaster would lose"}};
   status.run = [given, &session] { return show_archive(session, *given); };
