@@ -109,7 +109,7 @@ Outcome meet_existing(const Session& session, const Admin& admin, const RestoreO
   if (!existing.empty() && !given.skip_existing)
     return Problem{fmt::format("{} {} already", names_text(existing), existing.size() == 1 ? "exists" : "exist"),
                    "delete what is to be replaced, name the topics to restore, or leave those that exist as they are "
-                   "with --skip-existing. `sluice backup` first saves what producers have written since" +
+                   "with --skip-existing. `sluice consume --json` first saves what producers have written since" +
                        of_buckets};
   std::erase_if(backup.topics,
                 [&](const BackupTopic& topic) { return std::ranges::binary_search(existing, topic.name); });
