@@ -21,9 +21,11 @@ Router::Reached Router::spread(const Envelope& envelope, Delivery& delivery) {
   const std::uint64_t owner = is_private ? take_owner(delivery.msg.subject, envelope.sender) : 0;
   const std::string_view subject = delivery.msg.subject;
   // The sender needs no right for these subjects. So they must not reach a stranger's pattern such as `*.reserve`.
+  // A listener on `>` still sees the replies to its user, as in nats-server.
   const auto may_receive = [&](const Interest& interest) {
     const User& user = *interest.user;
-    if (is_private) return user.id == owner && (owner == envelope.sender || is_inbox(interest.pattern));
+    const bool only_listens = !is_request && interest.pattern == ">" && interest.queue_group.empty();
+    if (is_private) return user.id == owner && (owner == envelope.sender || is_inbox(interest.pattern) || only_listens);
     if (is_discovery(subject)) return user.id == envelope.sender || is_discovery(interest.pattern);
     return is_request ? user.may_serve(subject) : user.may_consume(subject);
   };
