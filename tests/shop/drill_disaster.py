@@ -21,7 +21,9 @@ class Disaster(ArchiveTest, Drill):
         shop = self.open_shop(services=("orders", "billing"), environment=dict(os.environ) | variables)
         mails = self.scratch / "mails"
         mails.touch()
-        shop.run_service("mailer", f"--instances 1 -- sluice work shop.invoices --queue mailer -- sh -c 'tee -a {mails} | /usr/bin/python3 mailer.py; echo >> {mails}'")
+        # The disaster can kill the program of a job, so one write notes the whole line.
+        job = f'body=$(cat); printf "%s" "$body" | /usr/bin/python3 mailer.py; printf "%s\\n" "$body" >> {mails}'
+        shop.run_service("mailer", f"--instances 1 -- sluice work shop.invoices --queue mailer -- sh -c '{job}'")
 
         def mailed():
             return [json.loads(line)["order"] for line in mails.read_text().split("\n")[:-1]]
