@@ -93,6 +93,8 @@ class ConsumerGroupMember {
   std::shared_ptr<native::pb::GroupCommit> new_commit() const;
   /// The records from `offset` on are fetched anew. The batches that the application has stop counting.
   void read_again(const Inbox::PartPtr& part, std::int64_t offset) REQUIRES(&Inbox::mutex);
+  /// The partition has lost its records from `end` on. A batch that has some must not lead back to their offsets.
+  void forget_lost_records(const Inbox::PartPtr& part, std::int64_t end);
   /// A transaction has stopped holding the partition.
   void released(const Part& part) REQUIRES(&Inbox::mutex);
   /// Drops all partitions, and gets them back with the positions that the group has.

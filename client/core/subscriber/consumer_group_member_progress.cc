@@ -83,6 +83,12 @@ void ConsumerGroupMember::read_again(const PartPtr& part, std::int64_t offset) {
   });
 }
 
+void ConsumerGroupMember::forget_lost_records(const PartPtr& part, std::int64_t end) {
+  const MutexLock lock(inbox_.mutex);
+  const bool has_records = !part->held.empty() || (part->lane != nullptr && !part->lane->empty());
+  if (has_records && !part->is_leaving()) read_again(part, part->first_unfinished(std::min(part->taken, end)));
+}
+
 void ConsumerGroupMember::skip_left_records() {
   if (inbox_.halted || has_left()) return;
   left_ticks_ = 0;

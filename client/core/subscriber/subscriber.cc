@@ -253,6 +253,7 @@ void Subscriber::Impl::join(const pb::Subscribed::Partition& told, bool by_itsel
     inbox_.moved(*part);
     report_reset(*part, {from, told.offset()},
                  make_error(ErrorCode::offset_out_of_range, "the broker was recovered without these records"));
+    if (poller_.group() != nullptr) poller_.group()->forget_lost_records(part, told.offset());
   } else {
     // A queue group tells its end. Records that it still has to give again lie below that: a member that comes back
     // goes by what it has seen itself, in case the node forgets the group before they come.
@@ -299,6 +300,7 @@ void Subscriber::Impl::event(const pb::SubscriptionEvent& told) {
     part->streaming = false;
     inbox_.moved(*part);
     if (reset.from() >= 0) report_reset(*part, {from, reset.to()}, optional_error(reset.why()));
+    if (reset.from() > reset.to() && poller_.group() != nullptr) poller_.group()->forget_lost_records(part, reset.to());
   }
   bool moved = false;
   std::map<std::string, Error> denied;
