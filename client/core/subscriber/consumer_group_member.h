@@ -139,6 +139,7 @@ class ConsumerGroupMember {
   bool still_counts(const Inbox::Slice& slice) REQUIRES(&Inbox::mutex);
   void commit_step(const PartPtr& part);
   void go_back_to(const PartPtr& part, std::int64_t offset, std::uint32_t round);
+  void seek_again(Part& part, std::int64_t offset);
   // consumer_group_member_commits.cc
   std::int64_t next_of(const Part& part) const EXCLUDES(inbox_.mutex);
   void commit_later();

@@ -84,9 +84,19 @@ void ConsumerGroupMember::read_again(const PartPtr& part, std::int64_t offset) {
 }
 
 void ConsumerGroupMember::forget_lost_records(const PartPtr& part, std::int64_t end) {
-  const MutexLock lock(inbox_.mutex);
-  const bool has_records = !part->held.empty() || (part->lane != nullptr && !part->lane->empty());
-  if (has_records && !part->is_leaving()) read_again(part, part->first_unfinished(std::min(part->taken, end)));
+  if (part->sought && !part->read) return;  // the program has chosen another position meanwhile
+  std::int64_t from = 0;
+  {
+    const MutexLock lock(inbox_.mutex);
+    from = part->taken = part->first_unfinished(std::min(part->taken, end));
+    part->forget_held();
+    part->recovered_round = part->held_round;
+    part->recovered_end = end;
+    released(*part);
+  }
+  if (part->is_leaving()) return;
+  seek_again(*part, from);
+  owner_.offer();  // drops the queued batches, which may hold all the credit
 }
 
 void ConsumerGroupMember::skip_left_records() {
@@ -132,9 +142,13 @@ void ConsumerGroupMember::go_back_to(const PartPtr& part, std::int64_t offset, s
     ++part->generation;
     inbox_.failed_at(part, offset, [self = shared_from_this()] { self->owner_.offer(); });
   }
-  part->behind = false;
-  part->fetched = offset;
-  owner_.send_seek(*part, Position::offset(offset));
+  seek_again(*part, offset);
+}
+
+void ConsumerGroupMember::seek_again(Part& part, std::int64_t offset) {
+  part.behind = false;
+  part.fetched = offset;
+  owner_.send_seek(part, Position::offset(offset));
 }
 
 }  // namespace sluice

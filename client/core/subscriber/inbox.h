@@ -50,8 +50,9 @@ class Inbox {
     bool read = false;                         ///< a record came since the program chose the position
     bool memory = false;                       ///< of a memory topic
     LeaderEpoch epoch{-1}, fetched_epoch{-1};  ///< of the session's leader, and of the one that `fetched` is from
-    /// Whether `fetched` is behind stored records that the leader of `fetched_epoch` has sent.
-    bool continues_reading() const { return read && !sought && !memory; }
+    /// Whether `fetched` is behind stored records that the leader of `fetched_epoch` has sent. A seek that only fetches
+    /// records again does not change that.
+    bool continues_reading() const { return read && !memory && fetched >= 0; }
     std::uint32_t base_generation = 0;
     std::optional<Position> sought;           ///< where a seek wants to go that is not answered
     std::optional<SubscriptionNotice> moves;  ///< the notice that waits until the seek tells where reading continues
@@ -81,6 +82,9 @@ class Inbox {
     std::optional<std::int64_t> left_at GUARDED_BY(&Inbox::mutex);  ///< a loop over a batch was left at this record
     /// The length of the present step of a careful start (0: it is over), and the records that are left of that step.
     std::size_t step GUARDED_BY(&Inbox::mutex) = 1, step_left GUARDED_BY(&Inbox::mutex) = 1;
+    /// A recovery has lost the records from this offset on that were polled before this `held_round`.
+    std::int64_t recovered_end GUARDED_BY(&Inbox::mutex) = 0;
+    std::uint32_t recovered_round GUARDED_BY(&Inbox::mutex) = 0;
     std::int64_t committed = -1;
     std::optional<SteadyTime> commit_by;          ///< it is leaving, and waits for a commit() until then
     bool from_start = false;                      ///< it came after the group, so `from` does not count
@@ -150,6 +154,10 @@ class Inbox {
       return next == of->records.size() ? of->to : of->records[next].offset;
     }
     bool is_stale() const REQUIRES(&Inbox::mutex) { return held_round != part()->held_round; }
+    /// An offset of this slice, or the lower one from which a recovery has lost its records.
+    std::int64_t surviving(std::int64_t offset) const REQUIRES(&Inbox::mutex) {
+      return held_round < part()->recovered_round ? std::min(offset, part()->recovered_end) : offset;
+    }
   };
   /// A slice that the application has.
   struct Held : sluice_detail::Progress {

@@ -248,12 +248,10 @@ void Subscriber::Impl::join(const pb::Subscribed::Partition& told, bool by_itsel
   } else if (told.awaits_seek()) {
     const std::int64_t from = inbox_.begin_generation(*part);
     send_seek(*part, part->sought ? *part->sought : from >= 0 ? Position::offset(from) : Position::start());
-  } else if (!in_group() && part->continues_reading() && told.offset() >= 0 && told.offset() < part->fetched) {
-    const std::int64_t from = std::exchange(part->fetched, told.offset());
-    inbox_.moved(*part);
-    report_reset(*part, {from, told.offset()},
-                 make_error(ErrorCode::offset_out_of_range, "the broker was recovered without these records"));
-    if (poller_.group() != nullptr) poller_.group()->forget_lost_records(part, told.offset());
+  } else if (!in_group() && part->continues_reading() && told.offset() >= 0 &&
+             told.offset() < (part->sought ? part->sought->value : part->fetched)) {
+    part->sought.reset();
+    recovered_at(part, told.offset());
   } else {
     // A queue group tells its end. Records that it still has to give again lie below that: a member that comes back
     // goes by what it has seen itself, in case the node forgets the group before they come.

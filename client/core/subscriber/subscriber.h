@@ -128,6 +128,7 @@ struct Subscriber::Impl final : ClusterObserver,
   void enqueue(const PartPtr& part, const native::DeliveredPart& told, const DeliveryCheck& seen);
   void claimed() override;
   void report_reset(Part& part, DeliveryCheck::Range range, std::optional<Error> why);
+  void recovered_at(const PartPtr& part, std::int64_t end);
   void lost(const Part& part, DeliveryCheck::Range range);
   void corrupt(Part& part, DeliveryCheck::Range range);
   void begin_again(Part& part, SubscriptionNotice told);

@@ -119,6 +119,15 @@ void Subscriber::Impl::report_reset(Part& part, DeliveryCheck::Range range, std:
           .why = std::move(why)});
 }
 
+/// The node begins below the position that was asked for, because a recovery has cut the position's epoch short.
+void Subscriber::Impl::recovered_at(const PartPtr& part, std::int64_t end) {
+  const std::int64_t from = std::exchange(part->fetched, end);
+  inbox_.moved(*part);
+  report_reset(*part, {from, end},
+               make_error(ErrorCode::offset_out_of_range, "the broker was recovered without these records"));
+  if (poller_.group() != nullptr) poller_.group()->forget_lost_records(part, end);
+}
+
 void Subscriber::Impl::lost(const Part& part, DeliveryCheck::Range range) {
   {
     const MutexLock lock(inbox_.mutex);
@@ -175,6 +184,8 @@ void Subscriber::Impl::send_seek(Part& part, Position to) {
   // Another thread may give a batch back meanwhile, and so raise `generation`. go_back_to() then seeks again.
   into->set_generation(inbox_.session_generation(part));
   fill_position(*into->mutable_to(), to);
+  if (part.continues_reading() && part.fetched_epoch.value >= 0)
+    into->mutable_to()->set_read_in_epoch(part.fetched_epoch.value);
   sessions_.send(seek);
 }
 
@@ -240,9 +251,11 @@ void Subscriber::Impl::sought(const pb::Sought& told) {
       if (answer.generation() != part->generation - part->base_generation) continue;  // a later one is under way
       if (!answer.has_error()) part->taken = answer.offset();
     }
-    part->sought.reset();
+    const std::int64_t asked = std::exchange(part->sought, std::nullopt).value_or(Position::start()).value;
     part->streaming = false;
-    if (!answer.has_error()) {
+    if (!answer.has_error() && part->continues_reading() && answer.offset() < asked) {
+      recovered_at(part, answer.offset());
+    } else if (!answer.has_error()) {
       part->fetched = answer.offset();
       begun_again(*part, answer.offset());
     }

@@ -51,7 +51,7 @@ Result<void> ConsumedPositions::add(Poller::Held& held, std::size_t count) {
   const std::int64_t to = held.offset_of(count);
   const MutexLock lock(member->inbox().mutex);
   const bool is_retried = held.slice.is_stale();
-  if (is_retried && !comes_next(held)) return stale_range(*part);
+  if (is_retried && (held.slice.surviving(to) != to || !comes_next(held))) return stale_range(*part);
   if (std::exchange(held.consumed, true) && !is_retried) {
     const auto own = by_part_.find(part.get());
     if (own != by_part_.end() && own->second->pin.offset_of(0) < to) return {};
@@ -114,7 +114,7 @@ void ConsumedPositions::release(bool has_committed) {
     if (part->lost) continue;
     const bool is_stale = range.pin.slice.is_stale();
     // The abort of a later transaction may have gone back to this pin, while its commit was under way.
-    if (has_committed && is_stale) range.member->read_again(part, range.to);
+    if (has_committed && is_stale) range.member->read_again(part, range.pin.slice.surviving(range.to));
     if (!has_committed && !is_stale) range.member->read_again(part, part->first_unfinished(range.pin.offset_of(0)));
     part->held.erase(&range.pin);
     range.member->released(*part);

@@ -28,12 +28,13 @@ class RecoveryTest : public ::testing::Test {
     client_.client = Client();
     scheduler_.run_for(1ms);
     scheduler_.cancel_owner(client_.owner());
-    store_.kill();
+    (copy_ ? *copy_ : store_).kill();
     node_.reset();
   }
-  void SetUp() override {
-    node_ = std::make_unique<broker::sim::NodeLife>(scheduler_, store_, settings_, identity_, 1);
-    ASSERT_TRUE(node_->start(true));
+  void SetUp() override { start_node(store_, true); }
+  void start_node(sluice::sim::SimStore& store, bool format) {
+    node_ = std::make_unique<broker::sim::NodeLife>(scheduler_, store, settings_, identity_, 1);
+    ASSERT_TRUE(node_->start(format));
     ASSERT_TRUE(runs_until([this] { return node_->ready(); }, 20s));
     broker::NodeInfo self;
     self.id = identity_.node;
@@ -80,6 +81,7 @@ class RecoveryTest : public ::testing::Test {
   sluice::sim::SimScheduler scheduler_{sluice::sim::TieBreak::seeded, 1};
   SimNetwork network_{scheduler_, 2};
   sluice::sim::SimStore store_{3};
+  std::unique_ptr<sluice::sim::SimStore> copy_;
   const CallsBack calls_back_{this};
   std::vector<std::unique_ptr<broker::Listener>> silent_;
   std::vector<std::unique_ptr<broker::Stream>> ignored_;
@@ -223,6 +225,51 @@ TEST_F(GivenBackTest, ASeekThatWasAskedForEarlierDecides) {
   EXPECT_EQ(offsets_that_follow(), (std::vector<std::int64_t>{2}));
   ASSERT_TRUE(sought && *sought);
   EXPECT_EQ(**sought, 2);
+}
+
+/// The partition loses offsets 3 and 4 while the member is cut off and holds the latter. The group keeps the member, as after
+/// `cluster recover`. Three new records then get the offsets from 3 on.
+class LostRecordsTest : public GivenBackTest {
+ protected:
+  void SetUp() override {
+    GivenBackTest::SetUp();
+    held_.reset();
+    ASSERT_EQ(offsets_that_follow(), (std::vector<std::int64_t>{1, 2}));
+    copy_ = store_.clone();
+    publish(kRead.topic);
+    ASSERT_EQ(offsets_that_follow(), (std::vector<std::int64_t>{3}));
+    publish(kRead.topic);
+    held_ = next();
+    ASSERT_EQ(held_->size(), 1U);
+
+    network_.cut_all(node_->owner());
+    store_.kill();
+    node_.reset();
+    start_node(*copy_, false);
+    network_.block(client_.owner(), node_->owner());
+    producer_ = other_.client.producer();
+    for (int nth = 0; nth < 3; ++nth) publish(kRead.topic);
+    producer_.reset();
+  }
+  void reconnect() {
+    network_.unblock(client_.owner(), node_->owner());
+    scheduler_.run_for(2s);
+  }
+
+  Process other_{scheduler_, network_, 5, options()};
+};
+
+TEST_F(LostRecordsTest, ABatchThatIsGivenBackWithoutAConnectionSkipsNoNewRecord) {
+  give_back();
+  scheduler_.run_for(1ms);
+  reconnect();
+  EXPECT_EQ(offsets_that_follow(), (std::vector<std::int64_t>{3, 4, 5}));
+}
+
+TEST_F(LostRecordsTest, ABatchThatIsGivenBackLaterSkipsNoNewRecord) {
+  reconnect();
+  give_back();
+  EXPECT_EQ(offsets_that_follow(), (std::vector<std::int64_t>{3, 4, 5}));
 }
 
 /// A program that has registered, and a node whose leases run.
