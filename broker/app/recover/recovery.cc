@@ -134,6 +134,7 @@ Result<void> Recovery::mend_groups() {
     if (done) done = apply(group, {forget_all_producers(replica(group))});
   for (const auto& [name, topic] : view_.topics())
     if (done) done = mend_topic(topic);
+  if (done) done = mend_all([&](Replica& one) { return mend_members(view_, one, now); });
   if (done) done = mend_all([&](Replica& one) { return mend_positions(view_, one, end_of, now); });
   if (done) done = mend_all([&](Replica& one) { return mend_claims(view_, one, now); });
   return done.and_then([this] { return mend_queues(); });

@@ -76,6 +76,7 @@ Mends Mender::needs_of(Replica& leader, const pb::RecoveryQuestion& question, Pr
         std::ranges::move(mend_commit(leader, id_of(told), *marker), std::back_inserter(mends));
   } else if (pass == writers && leader.is_closed()) {
     mends = mend_transactions(view, leader, now);
+    if (mends.empty()) mends = mend_members(view, leader, now);
     progress.has_ended = mends.empty();
     if (mends.empty()) mends.push_back(forget_all_producers(leader));
   } else if (pass == positions) {

@@ -15,7 +15,7 @@ enum class MendingPass : std::uint8_t {
   layout =
       1,  ///< closed groups follow the rows, and open coordinators abort what may have lost records. It finds decided commits
   commits = 2,    ///< all partitions get those
-  writers = 3,    ///< closed groups forget transactions and producers. It finds the ends of their partitions
+  writers = 3,    ///< closed groups forget transactions, members and producers. It finds the ends of their partitions
   positions = 4,  ///< all coordinators move positions back to those
 };
 

@@ -12,6 +12,8 @@
 namespace sluice::broker {
 namespace {
 
+constexpr int kRowsAtOnce = 250;
+
 std::vector<const Partition*> coordinators_in(const ClusterView& view, Replica& replica, std::string_view name) {
   std::vector<const Partition*> found;
   const TopicInfo* const topic = view.find(name);
@@ -38,6 +40,37 @@ void add_queue_mends(const ClusterView& view, Replica& replica, const TopicInfo&
   }
   for (const QueueState* const state : replica.queues().in(id))
     if (std::ranges::count(wanted, state->id) == 0) into.push_back({DetachQueueCommand{id, state->id}});
+}
+
+/// These two stop when the batch is full.
+void remove_classic_members(const LatestRecords& stored, WallTime now, BatchBuilder& rows) {
+  stored.for_each(group_prefix(), "", [&](std::string_view key, const LatestRecord& record) {
+    if (const auto group = decode_group(record.value); group && !group->members.empty()) {
+      StoredGroup empty;
+      empty.protocol_type = group->protocol_type;
+      empty.generation = group->generation + 1;
+      empty.state_ms = now.count();
+      rows.add(now.count(), as_bytes(key), as_bytes(encode_group(empty)), {});
+    }
+    return rows.count() < kRowsAtOnce;
+  });
+}
+
+void remove_consumers(const LatestRecords& stored, WallTime now, BatchBuilder& rows) {
+  stored.for_each(consumer_groups_prefix(), "", [&](std::string_view key, const LatestRecord& record) {
+    const auto before = rows.count();
+    const std::string members = consumer_prefix(parse_consumer_group_key(key).value_or(""));
+    stored.for_each(members, "", [&](std::string_view member, const LatestRecord&) {
+      rows.add(now.count(), as_bytes(member), std::nullopt, {});
+      return rows.count() < kRowsAtOnce;
+    });
+    if (rows.count() == before) return true;
+    StoredConsumerGroup group = decode_consumer_group(record.value).value_or(StoredConsumerGroup());
+    group.target_epoch = ++group.epoch;
+    group.empty_ms = now.count();  // its positions expire from then on
+    rows.add(now.count(), as_bytes(key), as_bytes(encode_consumer_group(group)), {});
+    return rows.count() < kRowsAtOnce;
+  });
 }
 
 }  // namespace
@@ -107,13 +140,12 @@ Mends mend_commit(Replica& replica, const PartitionId& partition, const Marker& 
 }
 
 Mends mend_transactions(const ClusterView& view, Replica& replica, WallTime now) {
-  constexpr int kRemovedAtOnce = 250;
   Mends mends;
   for (const Partition* const stored : coordinators_in(view, replica, kTransactionsTopic)) {
     BatchBuilder tombstones({});
     stored->latest->for_each("", "", [&](std::string_view id, const LatestRecord&) {
       tombstones.add(now.count(), as_bytes(id), std::nullopt, {});
-      return tombstones.count() < kRemovedAtOnce;
+      return tombstones.count() < kRowsAtOnce;
     });
     if (tombstones.count() > 0) mends.push_back({SharedBytes::take(tombstones.build()), stored->state.id()});
   }
@@ -140,6 +172,17 @@ Mends mend_claims(const ClusterView& view, Replica& replica, WallTime now) {
     BatchBuilder builder({});
     builder.add(now.count(), as_bytes(share_group_key(name)), as_bytes(row.SerializeAsString()), {});
     mends.push_back({SharedBytes::take(builder.build()), stored->state.id()});
+  }
+  return mends;
+}
+
+Mends mend_members(const ClusterView& view, Replica& replica, WallTime now) {
+  Mends mends;
+  for (const Partition* const stored : coordinators_in(view, replica, kGroupsTopic)) {
+    BatchBuilder rows({});
+    remove_classic_members(*stored->latest, now, rows);
+    remove_consumers(*stored->latest, now, rows);
+    if (rows.count() > 0) mends.push_back({SharedBytes::take(rows.build()), stored->state.id()});
   }
   return mends;
 }

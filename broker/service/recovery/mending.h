@@ -34,6 +34,9 @@ Mend forget_all_producers(const Replica& replica);
 
 /// The rows with which queues claim their names among the consumer groups.
 Mends mend_claims(const ClusterView& view, Replica& replica, WallTime now);
+/// A running member would go on from its own position, although the output of its last records may be lost. So this removes
+/// all members. Each joins again, and gets the group's positions.
+Mends mend_members(const ClusterView& view, Replica& replica, WallTime now);
 /// A group whose position is beyond the end of a partition would skip its next records. nullopt: the partition has lost nothing.
 using EndOf = std::function<std::optional<Offset>(const TopicInfo&, PartitionIndex)>;
 Mends mend_positions(const ClusterView& view, Replica& replica, const EndOf& end_of, WallTime now);

@@ -3,6 +3,7 @@ import json
 import pathlib
 import re
 import shlex
+import signal
 import subprocess
 import time
 
@@ -12,6 +13,7 @@ from broker import run_to_end, wait_until
 from cli import LIMIT_S, binary
 from confluent_kafka import KafkaException, Producer
 from nodes import NOT_SERVED
+from s3_mock import S3Mock
 from transactions import committed
 
 PAGE = pathlib.Path(__file__).resolve().parents[3] / "docs/operate/backup.md"
@@ -74,6 +76,43 @@ class Manual(ArchiveTest):
         check()
         for node in nodes:
             self.assertEqual([(node.data / name).read_bytes() for name in ("auth.key", "tls/ca.key")], keys)
+
+
+class RunningConsumers(ArchiveTest):
+    """A restore loses what they have made of their last records, so they must read those again."""
+
+    def check(self, nodes, *flags):
+        self.topic("orders", "--partitions", "1")
+        clients.produce(self.node, "orders", [b"first"])
+        printed = self.scratch / "printed"
+        with printed.open("wb") as file:
+            native = self.start("consume", "orders", "--group", "native", "--from", "start", "--follow", stdout=file)
+        kafka = clients.consumer(self.node, **{"group.id": "kafka", "auto.offset.reset": "earliest", "heartbeat.interval.ms": 100})
+        self.addCleanup(kafka.close)
+        kafka.subscribe(["orders"])
+        polled = []
+
+        def both_have(value, times):
+            while (message := kafka.poll(0)) is not None:
+                polled.append(message.value())
+            return min(polled.count(value), printed.read_bytes().count(value)) >= times
+        wait_until(lambda: both_have(b"first", 1), "both are members", LIMIT_S)
+        native.send_signal(signal.SIGSTOP)
+        clients.produce(self.node, "orders", [b"second"])
+        self.point()
+        native.send_signal(signal.SIGCONT)
+        wait_until(lambda: both_have(b"second", 1), "both have read behind the point", LIMIT_S)
+        for node in nodes:
+            self.rebuild(node)
+        self.recover("--yes", *flags)
+        self.start_all(nodes)
+        wait_until(lambda: both_have(b"second", 2), "both read it again", LIMIT_S)
+
+    def test_a_single_node_takes_them_back_to_the_point(self):
+        self.check([self.machine()])
+
+    def test_a_cluster_takes_them_back_to_the_point(self):
+        self.check(self.listed_nodes(3), "--nodes", "3")
 
 
 class LostNodes(ArchiveTest):
@@ -184,3 +223,32 @@ class LostNodes(ArchiveTest):
         self.assertTrue([clients.values(self.node, "orders", partition) for partition in range(10)] == values)
         self.assertLess(max(node["replicas"] for node in status["nodes"]), status["groups"], "no disk has all data")
         self.assertEqual(status.get("recovery", {}).get("results", []), [])
+
+
+class SecondDisaster(ArchiveTest):
+    def open_store(self):
+        self.mock = S3Mock(self, self.scratch)
+        return self.mock.settings
+
+    def test_a_group_is_restored_again_while_the_new_series_has_no_point(self):
+        nodes = self.listed_nodes(7)
+        self.topic("t", "--partitions", "14")
+        for partition in range(14):
+            clients.produce(self.node, "t", [b"archived"], partition)
+        self.point()
+        for node in nodes:
+            self.rebuild(node)
+        self.mock.is_read_only = True
+        self.recover("--nodes", "7", "--yes")
+        self.start_all(nodes)
+        votes = {one["id"]: one["votes"] for one in self.status(self.node, "--wait", "--balanced")["nodes"]}
+        groups = {node: {path.name for path in node.data.glob("group-*")} - {"group-0"} for node in nodes}
+        # Two nodes do not vote for the controller, so it outlasts the loss of three if one of these is among them.
+        standby = next(node for node in nodes if votes[id_of(node)] == len(groups[node]))
+        lost = [node for node in nodes if min(groups[standby]) in groups[node]]
+        self.node = next(node for node in nodes if node not in lost)
+        for node in lost:
+            node.kill()
+        self.assertIn(b"begins again from the archive", self.ok("cluster", "recover", "--lost", ",".join(str(id_of(node)) for node in lost), "--yes").out)
+        self.await_whole(self.node)
+        self.assertEqual([clients.values(self.node, "t", partition) for partition in range(14)], [[b"archived"]] * 14)

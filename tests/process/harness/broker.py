@@ -136,7 +136,7 @@ class Broker:
         while not line.endswith(b"\n"):
             readable, _, _ = select.select([out], [], [], max(0.0, deadline - time.monotonic()))
             if not readable:
-                raise AssertionError(f"no ready line within {START_LIMIT_S} s")
+                raise AssertionError(f"no ready line within {START_LIMIT_S} s: {self.log()[-2000:]}")
             more = os.read(out, 4096)
             if not more:
                 status = self.process.wait()

@@ -39,7 +39,7 @@ class S3Mock(HttpService):
         self.server.RequestHandlerClass, self.lock, self.healed = S3Call, threading.Lock(), threading.Event()
         test.addCleanup(self.heal)
         self.objects, self.faults, self.fault, self.peers = {}, [], None, set()
-        self.page_size, self.range_status, self.ignores_ranges = 1000, 206, False
+        self.page_size, self.range_status, self.ignores_ranges, self.is_read_only = 1000, 206, False, False
         self.keys, self.issued, self.lifetime_s, self.uses = {KEY_ID: SECRET}, {}, 36_000, float("inf")
         self.endpoint, self.token_file = f"{'https' if pair else 'http'}://127.0.0.1:{self.port}", folder / "s3.token"
         self.settings = {"archive.url": f"s3://{BUCKET}/sluice", "archive.endpoint": self.endpoint, "archive.region": REGION,
@@ -150,6 +150,8 @@ class S3Call(Call):
         bucket, _, key = unquote(self.place[1:]).partition("/")
         if bucket != BUCKET:
             return self.refusal(404, "NoSuchBucket")
+        if self.command == "PUT" and self.mock.is_read_only:
+            return self.refusal(403, "AccessDenied")
         if self.command == "PUT":
             digest = hashlib.md5(self.body).digest()
             if self.headers["Content-MD5"] not in (None, base64.b64encode(digest).decode()):
