@@ -3,6 +3,7 @@ import json
 import ssl
 import sys
 
+import clients
 from broker import wait_until
 from certificates import make_pair
 from cli import LIMIT_S
@@ -48,6 +49,17 @@ class Live(WithNats, GatewayTest):
         self.assertTrue([reader.next().body for _ in bodies] == bodies)
         self.assertEqual([self.gateways[0].metric(f"nats_{name}") for name in ("peers", "connections", "delivered_total")], [1, 1, len(bodies)])
         wait_until(lambda: any(line.startswith("reader ") for line in self.local("gateway status").lines()), "the status names the client")
+
+    def test_a_record_that_the_bus_has_twice_is_delivered_once(self):
+        for _ in range(2):
+            self.port()
+        reader, writer = self.client("SUB a 1"), self.client(at=1)
+        writer.send(pub("a", b"repeated"))
+        self.assertEqual(reader.next().body, b"repeated")
+        [record] = [value for value in clients.values(self.node, "sluice-gateway.nats") if b"repeated" in value]
+        clients.produce(self.node, "sluice-gateway.nats", [record])  # as after an answer that was lost
+        writer.send(pub("a", b"next"))
+        self.assertEqual(reader.next().body, b"next")
 
     def test_a_bus_on_disk_is_refused(self):
         self.local("topic create sluice-gateway.nats")
