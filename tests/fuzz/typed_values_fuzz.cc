@@ -35,6 +35,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (parse_size_bytes(text) && ms) std::abort();
   if (ms && parse_duration_ms(std::to_string(*ms) + "ms") != ms) std::abort();
   if (const auto since = cli::parse_since(text, kNowMs); since && ms && since->value > kNowMs) std::abort();
-  if (const auto from = cli::parse_from(text, kNowMs)) cli::moment_text(from->value);
+  if (const auto from = cli::parse_from(text, kNowMs)) moment_text(from->value);
   return 0;
 }
