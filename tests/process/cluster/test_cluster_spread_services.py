@@ -58,7 +58,7 @@ class Services(SpreadTest, ConsoleSetUp):
         self.check_colliding_routes()
         self.check_without_a_leader()
 
-    def eventually(self, look, wanted):
+    def eventually(self, look, wanted, limit_s=30):
         """Figures may be two seconds old, and a call may meet an election."""
         last = None
 
@@ -70,7 +70,7 @@ class Services(SpreadTest, ConsoleSetUp):
                 last = error
             return last == wanted
         with contextlib.suppress(AssertionError):
-            wait_until(agrees, "the wanted answer")
+            wait_until(agrees, "the wanted answer", limit_s)
         self.assertEqual(last, wanted)
 
     def everywhere(self, look, wanted):
@@ -318,8 +318,9 @@ class Services(SpreadTest, ConsoleSetUp):
         self.eventually(self.queue_metrics, [[sum(filter(None, ends))], [ends.count(None)]])
         self.everywhere(self.marks, {False})
         self.eventually(self.backlogs, [(503, None)] * 2)
+        # A new coordinator counts the group's consumer as present until its commit is a minute old.
         for text in f"'mailer': at least {sum(filter(None, ends))} jobs are dead", f"is at least {sum(filter(None, lags))} records behind":
-            self.eventually(lambda text=text: any(text in one["text"] for one in self.api("status")["problems"]), True)
+            self.eventually(lambda text=text: any(text in one["text"] for one in self.api("status")["problems"]), True, 90)
         self.eventually(lambda: f"records      at least {sum(filter(None, ends))}" in self.ok("topic", "describe", "t").lines(), True)
         self.check_partial_lists(ends, doomed)
         self.eventually(lambda: self.api("status")["topics_with_unknown_rate"] > 0, True)
