@@ -84,7 +84,8 @@ void ConsumerGroupMember::read_again(const PartPtr& part, std::int64_t offset) {
 }
 
 void ConsumerGroupMember::forget_lost_records(const PartPtr& part, std::int64_t end) {
-  if (part->sought && !part->read) return;  // the program has chosen another position meanwhile
+  // The program has chosen another position meanwhile, or the topic is new and is read from its start.
+  if (part->sought && (!part->read || part->sought->at != Position::At::offset)) return;
   std::int64_t from = 0;
   {
     const MutexLock lock(inbox_.mutex);
