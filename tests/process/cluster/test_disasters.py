@@ -1,8 +1,10 @@
 """Clusters lose topics, nodes and all disks. The commands are those of the manual's page on backups."""
 import json
+import os
 import pathlib
 import re
 import shlex
+import shutil
 import signal
 import subprocess
 import time
@@ -14,6 +16,7 @@ from cli import LIMIT_S, binary
 from confluent_kafka import KafkaException, Producer
 from nodes import NOT_SERVED
 from s3_mock import S3Mock
+from small_disk import MIB, mount_small
 from transactions import committed
 
 PAGE = pathlib.Path(__file__).resolve().parents[3] / "docs/operate/backup.md"
@@ -223,6 +226,37 @@ class LostNodes(ArchiveTest):
         self.assertTrue([clients.values(self.node, "orders", partition) for partition in range(10)] == values)
         self.assertLess(max(node["replicas"] for node in status["nodes"]), status["groups"], "no disk has all data")
         self.assertEqual(status.get("recovery", {}).get("results", []), [])
+
+
+class SmallDisks(ArchiveTest):
+    def test_a_part_needs_its_room_beside_the_least_free_space(self):
+        self.machine()
+        self.topic("orders", "--partitions", "1")
+        values = self.fill(mib=64)
+        self.point()
+        self.node.kill()
+        disk = self.scratch / "disk"
+        disk.mkdir()
+        if why_not := mount_small(self.scratch / "image", disk):
+            self.skipTest(f"no small file system can be mounted: {why_not}")
+        self.addCleanup(lambda: wait_until(lambda: subprocess.run(["umount", disk], capture_output=True).returncode == 0, "unmounting"))
+        settings = {"cluster.join": f"{self.peer_address(2)},{self.peer_address(3)}", "cluster.key_file": str(self.key),
+                    "disk.min_free_bytes": "96MiB", "disk.reserve_bytes": "1MiB"}
+        nodes = []
+        for name in ("first", "second"):
+            (disk / name).mkdir()
+            nodes.append(self.machine(settings, start=False, shards=1, directory=disk / name))
+        self.node = nodes[0]
+        self.recover("--nodes", "2", "--yes")
+        # The free space would hold the part, but the node would find its disk full on the way.
+        with (disk / "filler").open("wb") as filler:
+            os.posix_fallocate(filler.fileno(), 0, shutil.disk_usage(disk).free - 150 * MIB)
+        self.start_all(nodes)
+        waiting = self.run_cli("cluster", "status", "--wait")
+        self.assertEqual((waiting.status, b"No node has room" in waiting.out), (NOT_SERVED, True), waiting.out)
+        (disk / "filler").unlink()
+        wait_until(lambda: self.run_cli("cluster", "status").status != NOT_SERVED, "the restore ends", LIMIT_S)
+        self.assertTrue(clients.values(self.node, "orders") == values)
 
 
 class SecondDisaster(ArchiveTest):

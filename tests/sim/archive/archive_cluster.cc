@@ -40,7 +40,7 @@ void ArchiveCluster::after_step() {
     if (!machine->is_on() && !kept_off_.contains(machine.get()) && random_.one_in(40)) machine->boot();
 }
 
-void ArchiveCluster::found_with(std::size_t nodes) {
+void ArchiveCluster::found_with(std::size_t nodes, std::optional<std::uint32_t> shards) {
   settings_.tune_shard = [this, tune = settings_.tune_shard](ShardOptions& options) {
     if (tune) tune(options);
     options.witness = {[this, other = options.witness.applied](const Replica& replica, const SharedBytes& entry) {
@@ -57,8 +57,8 @@ void ArchiveCluster::found_with(std::size_t nodes) {
     if (tune) tune(options);
     options.archive = archive_;
   };
-  found(random_.one_in(4) ? 2 : 1);
-  while (machines_.size() < nodes) join(random_.one_in(4) ? 2 : 1);
+  found(shards.value_or(random_.one_in(4) ? 2 : 1));
+  while (machines_.size() < nodes) join(shards.value_or(random_.one_in(4) ? 2 : 1));
 }
 
 ArchiveStatus ArchiveCluster::archive_status() const {
@@ -66,13 +66,18 @@ ArchiveStatus ArchiveCluster::archive_status() const {
   return controller == nullptr ? ArchiveStatus() : known_archive_status(controller->life()->api(0).context());
 }
 
-std::string ArchiveCluster::make_point() {
+std::shared_ptr<const std::uint64_t> ArchiveCluster::ask_for_point() {
   const auto least = std::make_shared<std::uint64_t>();
   insist("asking for a point", [least](ShardServices& api, const Done& done) {
     wish_for_point(api.context(), false, [=](const Result<std::uint64_t>& round) {
       done(round.map([&](std::uint64_t number) { *least = std::max(*least, number); }));
     });
   });
+  return least;
+}
+
+std::string ArchiveCluster::make_point() {
+  const auto least = ask_for_point();
   std::string id;
   // With tiny objects and a slow store, a first upload takes minutes. So each 20 further chunks give it more time.
   for (std::uint64_t chunks = 20; id.empty() && ok(); chunks += 20)

@@ -19,8 +19,11 @@ class ArchiveCluster : public ScaleCluster {
   /// Starts dead machines again, unless they are lost.
   void after_step() override;
 
-  void found_with(std::size_t nodes);
+  /// Without `shards`, the seed chooses them for each node.
+  void found_with(std::size_t nodes, std::optional<std::uint32_t> shards = {});
   ArchiveStatus archive_status() const;
+  /// Returns where the lowest round that can fulfil the wish is kept.
+  std::shared_ptr<const std::uint64_t> ask_for_point();
   /// `sluice archive now`. Returns the point's id.
   std::string make_point();
   /// All listed points, but for those that were broken on purpose.

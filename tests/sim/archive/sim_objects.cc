@@ -12,10 +12,11 @@ class SimObjects::SimWorkers final : public archive::Workers {
   void post(Lane lane, UniqueFunction<void(archive::Site&)> job, UniqueFunction<void()> done) override {
     SteadyTime& at = busy_until_[lane];
     at = std::max({at, objects_.scheduler_.now(), objects_.hangs_until}) + delay(lane);
+    if (lane == Lane::data) at += objects_.least_job;
     objects_.scheduler_.schedule_at(at, owner_, [this, lane, job = std::move(job), done = std::move(done)]() mutable {
-      objects_.in_job_ = true;
+      objects_.lane_ = lane;
       job(own_.site);
-      objects_.in_job_ = false;
+      objects_.lane_.reset();
       objects_.scheduler_.schedule_after(delay(lane), owner_, std::move(done));
     });
   }
@@ -39,7 +40,11 @@ void SimObjects::connect(NodeLife& life, SimStore& disk) {
 }
 
 bool SimObjects::fails() {
-  return in_job_ && (scheduler_.now() < down_until || (fails_one_in != 0 && random_.one_in(fails_one_in)));
+  return lane_ && (scheduler_.now() < down_until || (fails_one_in != 0 && random_.one_in(fails_one_in)));
+}
+
+void SimObjects::note_call(const std::string& name, bool is_put) const {
+  if (on_upload_call && lane_ == archive::Workers::Lane::data) on_upload_call(name, is_put);
 }
 
 Result<void> SimObjects::change(const std::function<void()>& apply) {
@@ -51,6 +56,7 @@ Result<void> SimObjects::change(const std::function<void()>& apply) {
 
 Result<void> SimObjects::put(const std::string& name, ByteSpan content) {
   CHECK(!objects.contains(name), "an object never changes");
+  note_call(name, true);
   return change([this, name, text = std::string(as_text(content))] { objects[name] = text; });
 }
 
@@ -59,6 +65,7 @@ Result<void> SimObjects::remove(const std::string& name) {
 }
 
 Result<std::size_t> SimObjects::get(const std::string& name, std::uint64_t position, MutableByteSpan into) {
+  note_call(name, false);
   if (fails()) return fail(Errc::io_error, "the store is down");
   const auto found = objects.find(name);
   if (found == objects.end()) return fail(Errc::not_found, name + " is missing");

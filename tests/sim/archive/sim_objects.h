@@ -26,18 +26,22 @@ class SimObjects final : public storage::ObjectStore {
   std::map<std::string, std::string> objects;
   std::uint64_t fails_one_in = 0;  ///< of the calls of nodes; 0: never
   SteadyTime down_until{0}, hangs_until{0};
-  Nanos longest_job = Millis(10);
+  Nanos least_job{0},
+      longest_job = Millis(10);  ///< of the lane for data; a job takes the first, and up to the second more
+  std::function<void(const std::string& name, bool is_put)> on_upload_call;  ///< sees the gets and puts of that lane
   std::uint64_t removed = 0;
 
  private:
   class SimWorkers;
 
   bool fails();
+  void note_call(const std::string& name, bool is_put) const;
   Result<void> change(const std::function<void()>& apply);
 
   SimScheduler& scheduler_;
   SeededRandom random_;
-  bool in_job_ = false, has_flipped_ = false;
+  std::optional<archive::Workers::Lane> lane_;  ///< of the job that runs
+  bool has_flipped_ = false;
 };
 
 /// A Site for blocking calls on a machine's disk.

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 #include <sluice/config.h>
 #include <sluice/discovery.h>
+#include <sluice/transactions.h>
 
 #include "tests/broker/app/scratch.h"
 #include "tests/sim/client/process.h"
@@ -235,6 +236,8 @@ class LostRecordsTest : public GivenBackTest {
     GivenBackTest::SetUp();
     held_.reset();
     ASSERT_EQ(offsets_that_follow(), (std::vector<std::int64_t>{1, 2}));
+    client_.client.transactions({.id = "biller"}).then([this](Result<TransactionWriter> made) { writer_ = *made; });
+    ASSERT_TRUE(runs_until([this] { return writer_.has_value(); }, 10s));
     copy_ = store_.clone();
     publish(kRead.topic);
     ASSERT_EQ(offsets_that_follow(), (std::vector<std::int64_t>{3}));
@@ -257,6 +260,7 @@ class LostRecordsTest : public GivenBackTest {
   }
 
   Process other_{scheduler_, network_, 5, options()};
+  std::optional<TransactionWriter> writer_;
 };
 
 TEST_F(LostRecordsTest, ABatchThatIsGivenBackWithoutAConnectionSkipsNoNewRecord) {
@@ -269,6 +273,18 @@ TEST_F(LostRecordsTest, ABatchThatIsGivenBackWithoutAConnectionSkipsNoNewRecord)
 TEST_F(LostRecordsTest, ABatchThatIsGivenBackLaterSkipsNoNewRecord) {
   reconnect();
   give_back();
+  EXPECT_EQ(offsets_that_follow(), (std::vector<std::int64_t>{3, 4, 5}));
+}
+
+TEST_F(LostRecordsTest, ATransactionThatCommitsBehindThemSkipsNoNewRecord) {
+  const Transaction transaction = writer_->begin();
+  transaction.consumed(*held_);
+  held_.reset();
+  std::optional<Result<void>> committed;
+  transaction.commit().then([&](Result<void> outcome) { committed = std::move(outcome); });
+  reconnect();
+  ASSERT_TRUE(runs_until([&] { return committed.has_value(); }, 10s));
+  ASSERT_TRUE(*committed) << committed->error().text();
   EXPECT_EQ(offsets_that_follow(), (std::vector<std::int64_t>{3, 4, 5}));
 }
 
