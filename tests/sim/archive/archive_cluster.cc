@@ -32,13 +32,13 @@ std::string ArchiveCluster::summary() const {
 
 void ArchiveCluster::after_step() {
   ScaleCluster::after_step();
-  // The workload of queues sets one clock wrong, by less than a second.
-  for (const auto& machine : machines_)
-    if (machine->serves() && machine->life()->api(0).context().clock.wall() != true_time())
-      clocks_agree_until_ = std::min(clocks_agree_until_, true_time() - 1s);
+  if (!had_wrong_clock()) clocks_agreed_at_ = true_time();
   for (const auto& machine : machines_)
     if (!machine->is_on() && !kept_off_.contains(machine.get()) && random_.one_in(40)) machine->boot();
 }
+
+/// The workload of queues sets one clock wrong, by less than a second. That error may begin and end within one step.
+bool ArchiveCluster::had_wrong_clock() const { return shared_ && stage().counts.contains("wrong clocks"); }
 
 void ArchiveCluster::found_with(std::size_t nodes, std::optional<std::uint32_t> shards) {
   settings_.tune_shard = [this, tune = settings_.tune_shard](ShardOptions& options) {
@@ -122,8 +122,8 @@ std::vector<ChosenPoint> ArchiveCluster::points() {
 void ArchiveCluster::check_points() {
   for (const auto& [name, manifest, note] : points()) {
     ++events_[name.kind == archive::PointKind::exact ? "exact points" : "mixed points"];
-    if (name.kind != archive::PointKind::exact || has_lost_records_ || name.time_ms >= clocks_agree_until_.count())
-      continue;
+    if (name.kind != archive::PointKind::exact || has_lost_records_) continue;
+    if (had_wrong_clock() && WallTime(name.time_ms) >= clocks_agreed_at_ - 1s) continue;
     if (const std::string fault = history_.check_cut(manifest, WallTime(name.time_ms)); !fault.empty())
       violate(fmt::format("the point {} is not exact: {}", name.id(), fault));
   }

@@ -45,8 +45,9 @@ class ArchiveCluster : public ScaleCluster {
 
  private:
   bool is_broken(archive::Site& site, const ChosenPoint& point);
+  bool had_wrong_clock() const;
 
-  WallTime clocks_agree_until_ = WallTime::max();  ///< the history orders entries by their times
+  WallTime clocks_agreed_at_{0};  ///< the history orders entries by their times
 };
 
 }  // namespace sluice::broker::sim

@@ -90,18 +90,24 @@ void TrueHistory::applied(const Replica& replica, const SharedBytes& entry, Wall
 }
 
 std::string TrueHistory::check_cut(const pb::ArchiveManifest& exact, WallTime time) const {
-  WallTime last_inside{0}, first_outside = WallTime::max();
+  Entry last_inside{WallTime(0), WallTime(0)}, first_outside{WallTime::max(), WallTime::max()};
   for (RaftGroupId group; const auto& parts : exact.groups()) {
     const LogIndex mark(parts.finished().index());
     for (const auto& [index, entry] : entries_.at(group)) {
-      if (index < mark) last_inside = std::max(last_inside, entry.made);
-      if (index > mark) first_outside = std::min(first_outside, entry.made);
+      if (index < mark && entry.made > last_inside.made) last_inside = entry;
+      if (index > mark && entry.made < first_outside.made) first_outside = entry;
       if (index > mark && entry.applied < time)
         return fmt::format("it lacks entry {} of group {}", index.value, group.value);
     }
     group = group.next();
   }
-  return last_inside > first_outside ? "it has an entry, and lacks an older one" : "";
+  if (last_inside.made <= first_outside.made) return {};
+  const auto times_of = [time](const Entry& entry) {
+    return fmt::format("made at {:+} ms, applied at {:+} ms", (entry.made - time).count(),
+                       (entry.applied - time).count());
+  };
+  return fmt::format("it has an entry ({}), and lacks an older one ({})", times_of(last_inside),
+                     times_of(first_outside));
 }
 
 std::string TrueHistory::check_records(const sluice::sim::SimStore& restored, const std::string& directory,
