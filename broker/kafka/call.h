@@ -50,6 +50,8 @@ class ReplySink {
   virtual void note_software(std::string_view /*name*/, std::string_view /*version*/) {}
   /// Returns true once if the client knows only this node, and there are others by now.
   virtual bool take_outdated_nodes() { return false; }
+  /// Counts a look-up of a group's coordinator. Returns true if the client must forget that node's old address.
+  virtual bool misses_coordinator(std::string_view /*group*/, NodeId /*found*/) { return false; }
   /// Only a session has them, so their requests are never passed on.
   virtual std::shared_ptr<ShareSessions> share_sessions() { return nullptr; }
 };

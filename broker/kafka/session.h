@@ -25,6 +25,7 @@
 
 #include "broker/connection/connection.h"
 #include "broker/kafka/call.h"
+#include "broker/kafka/coordinator_lookups.h"
 #include "protocol/kafka/frame.h"
 
 namespace sluice::broker {
@@ -52,6 +53,9 @@ class KafkaSession final : public Connection, public ReplySink, private Connecti
   const Caller* client() const override { return caller_.get(); }
   std::string_view software() const override { return software_; }
   bool take_outdated_nodes() override { return std::exchange(has_outdated_nodes_, false); }
+  bool misses_coordinator(std::string_view group, NodeId found) override {
+    return is_librdkafka_ && coordinator_lookups_.is_stuck(group, found, clock().steady());
+  }
   std::shared_ptr<ShareSessions> share_sessions() override;
 
   /// Makes the client ask for the nodes again. The protocol has no message for that. Java's client asks when it loses a
@@ -139,11 +143,12 @@ class KafkaSession final : public Connection, public ReplySink, private Connecti
   std::optional<LongRequest> to_pass_on_;
   std::shared_ptr<LargeRequest> large_;  ///< until its last piece is started
   bool known_there_ = false;
-  bool is_java_ = false, has_outdated_nodes_ = false;
+  bool is_java_ = false, is_librdkafka_ = false, has_outdated_nodes_ = false;
   bool admitted_ = false;  ///< it has sent a request that is no part of a login
   std::unique_ptr<Sasl> sasl_;
   Clock::TimerId login_timer_ = 0;  ///< for the end of a token, or for the delay of a failed login
   std::string software_;
+  CoordinatorLookups coordinator_lookups_;
   std::shared_ptr<ShareSessions> share_sessions_;  ///< null until a request needs them
 };
 

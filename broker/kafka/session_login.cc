@@ -32,6 +32,8 @@ void KafkaSession::require_login() {
 void KafkaSession::note_software(std::string_view name, std::string_view version) {
   constexpr std::size_t kMostBytes = 64;
   is_java_ = name == "apache-kafka-java";
+  is_librdkafka_ = name.starts_with("confluent-kafka-") || name.find("rdkafka") != std::string_view::npos ||
+                   version.find("rdkafka") != std::string_view::npos;
   if (!name.empty()) software_ = fmt::format("{}/{}", name.substr(0, kMostBytes), version.substr(0, kMostBytes));
 }
 

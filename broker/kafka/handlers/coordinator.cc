@@ -50,6 +50,11 @@ kafka::Coordinator coordinator_of(const KafkaCall& call, std::string_view topic,
     answer.error_code = error.code == Errc::invalid_group ? kafka::ErrorCode::invalid_group_id : call.code(error);
     answer.error_message = error.message;
   } else if (const NodeInfo* const node = coordinator_node(call.cluster(), topic, key)) {
+    if (const auto sink = call.sink(); topic == kGroupsTopic && sink && sink->misses_coordinator(key, node->id)) {
+      answer.error_code = kafka::ErrorCode::coordinator_not_available;
+      answer.error_message = "the coordinator may have a new address; ask again";
+      return answer;
+    }
     answer.node_id = node->id;
     answer.host = node->kafka_host;
     answer.port = node->kafka_port;

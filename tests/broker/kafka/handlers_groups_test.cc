@@ -62,6 +62,29 @@ TEST_F(GroupHandlers, FindCoordinator) {
   }
 }
 
+TEST_F(GroupHandlers, OnlyLibrdkafkaHearsOnceThatACoordinatorWhichItKeepsAskingForIsNotAvailable) {
+  broker_.add_topic(std::string(kGroupsTopic), kCoordinatorPartitions);
+  const auto refusals = [&](std::string_view software, const std::vector<std::string_view>& asked, Nanos pause = {}) {
+    client_ = connect();
+    client_->ask<kafka::ApiVersionsResponse>(3, kafka::ApiVersionsRequest{software, "2.0.2"});
+    std::string seen;
+    for (const std::string_view group : asked) {
+      kafka::FindCoordinatorRequest request;
+      request.key = group;
+      const auto found = exchange<kafka::FindCoordinatorResponse>(2, request, groups().finds, FakeGroups::Results(1));
+      seen += found.error_code == ErrorCode::coordinator_not_available ? 'x' : '.';
+      scheduler_.run_for(pause);
+    }
+    return seen;
+  };
+  const std::vector<std::string_view> same(8, "g");  // each look-up takes two seconds
+  EXPECT_EQ(refusals("librdkafka", same), "...x....");
+  EXPECT_EQ(refusals("confluent-kafka-go", same), "...x....");
+  EXPECT_EQ(refusals("kafka-python", same), "........");
+  EXPECT_EQ(refusals("librdkafka", {"g", "h", "g", "h", "g"}), ".....");
+  EXPECT_EQ(refusals("librdkafka", {"g", "g", "g"}, std::chrono::minutes(2)), "...");
+}
+
 TEST_F(GroupHandlers, JoinGroup) {
   for (std::int16_t version = 0; version <= 9; ++version) {
     SCOPED_TRACE(version);

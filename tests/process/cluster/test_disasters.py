@@ -117,6 +117,26 @@ class RunningConsumers(ArchiveTest):
     def test_a_cluster_takes_them_back_to_the_point(self):
         self.check(self.listed_nodes(3), "--nodes", "3")
 
+    def test_librdkafka_follows_its_coordinators_id_to_another_machine(self):
+        lost, new = self.machine(), self.machine({"archive.url": ""})
+        self.rebuild(new)
+        self.topic("orders", "--partitions", "1")
+        clients.produce(lost, "orders", [b"first"])
+        kafka = clients.consumer(lost, **{"bootstrap.servers": f"{lost.address},{new.address}", "group.id": "kafka", "auto.offset.reset": "earliest",
+                                          "heartbeat.interval.ms": 100, "log_level": 0})
+        self.addCleanup(kafka.close)
+        kafka.subscribe(["orders"])
+
+        def reads_first():
+            return (message := kafka.poll(0)) is not None and message.value() == b"first"
+        wait_until(reads_first, "it is a member", LIMIT_S)
+        self.point()
+        self.rebuild(lost)
+        new.settings["archive.url"] = lost.settings["archive.url"]
+        self.recover("--yes", node=new)
+        new.start()
+        wait_until(reads_first, "it has joined again", LIMIT_S)
+
 
 class LostNodes(ArchiveTest):
     def test_two_of_five_are_lost_while_the_third_lags(self):
