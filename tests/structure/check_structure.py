@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Fails on an include that looks up, on a link in a Markdown file without a target, and on a short manual that is too long.
+"""Fails on an include that looks up, on a link in a Markdown file without a target, on a short manual that is too long,
+and on a guarantee whose test is gone.
 
 A folder may include the folders above it in ORDER. Folders in one line must not include each other. Listeners may use
 the broker only through broker/api. Only broker/raft may include <raft.h>, and only protocol/transport/net may include Asio. The
@@ -13,6 +14,7 @@ import subprocess
 import sys
 
 from budgets import check_budgets
+from guarantees import check_guarantees
 from links import check_links
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
@@ -155,7 +157,8 @@ def check_shared_rules(paths: list[str]) -> list[str]:
 
 
 def main():
-    problems = [p for path in sources() for p in check_includes(path) + check_fmt(path)] + check_shared_rules(sources()) + check_links(ROOT) + check_budgets(ROOT)
+    problems = [p for path in sources() for p in check_includes(path) + check_fmt(path)] + check_shared_rules(sources())
+    problems += check_links(ROOT) + check_budgets(ROOT) + check_guarantees(ROOT)
     for problem in problems:
         print(problem, file=sys.stderr)
     print(f"structure: {len(sources())} files, {len(problems)} problems")
