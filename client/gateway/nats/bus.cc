@@ -192,9 +192,11 @@ void Bus::take_item(Item item, std::uint64_t gateway, Peer& peer, ByteReader& fr
 }
 
 void Bus::take_beat(Peer& peer, ByteReader& from) {
+  bool is_listed = false;
   for (std::uint32_t left = from.varint32(); left > 0 && !from.failed(); --left) {
     const std::uint64_t gateway = from.varint64(), position = from.varint64(), wants_list = from.varint64();
     if (gateway != id_) continue;
+    is_listed = true;
     if (std::exchange(peer.has_read, position) != position) peer.behind_since.reset();
     if (wants_list == 0 || position <= list_position_) continue;  // the last list is still on its way to that gateway
     add(Item::list_begins);
@@ -202,6 +204,12 @@ void Bus::take_beat(Peer& peer, ByteReader& from) {
     listed_up_to_.clear();
     list_on();
   }
+  // That gateway has forgotten this one's interests. It knows of no message that it should have sent, so none is counted.
+  if (!is_listed && !from.failed() && std::exchange(peer.has_read, std::nullopt) && !interests_.of(kHere).empty())
+    hub_.report({"nats_messages_missed",
+                 "subscribers may have missed live messages within the last 5 minutes: another gateway heard nothing "
+                 "from this one for over 3 s",
+                 "Look at this machine's load, and at its network to the broker", false});
   release_holds();
 }
 

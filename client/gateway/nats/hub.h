@@ -59,7 +59,16 @@ class Hub {
     SteadyTime ends{0};
     std::function<bool()> is_over;
   };
+  struct MissingRight {
+    std::string need;
+    SteadyTime ends{0};
+    std::function<bool()> is_granted;
+  };
+  void show_missing_rights();
+
   std::map<std::string, Event> events_;
+  std::map<std::string, MissingRight> missing_rights_;  ///< by the flag that grants each. They share one problem
+  ProblemSlot missing_slot_{context.problems};
   std::map<std::string, SteadyTime> quiet_until_;
 };
 

@@ -61,6 +61,17 @@ class Live(WithNats, GatewayTest):
         writer.send(pub("a", b"next"))
         self.assertEqual(reader.next().body, b"next")
 
+    def test_a_gateway_that_the_others_have_given_up_says_that_it_may_have_missed_messages(self):
+        stalled, other = self.port(), self.port()
+        reader, writer = self.client("SUB a 1"), self.client(at=1)
+        wait_until(lambda: writer.say(pub("a")) or reader.say(), "the gateways have met")
+        with stalled.paused():
+            wait_until(lambda: other.metric("nats_peers") == 0, "the other gateway gives it up")
+            beats = len(self.records("sluice-gateway.nats"))
+            wait_until(lambda: len(self.records("sluice-gateway.nats")) > beats, "its next beat is on the bus")
+        stalled.await_problem("nats_messages_missed")
+        self.assertEqual(other.metric('problems{code="nats_messages_missed"}'), 0)
+
     def test_a_bus_on_disk_is_refused(self):
         self.local("topic create sluice-gateway.nats")
         self.port().await_problem("nats_bus")

@@ -88,6 +88,22 @@ class TwoUsers(WithNats, GuardedGatewayTest):
 
 
 class GatewayWithFewRights(WithNats, GuardedGatewayTest):
+    def test_the_status_names_each_missing_right_until_it_is_granted(self):
+        secret = self.user("ann --produce '>'")
+        self.local("auth allow front --monitor")
+        self.local("topic create mail post")
+        self.port()
+        ann = self.client(auth_token=secret)
+
+        def named():
+            shown = b" ".join(self.run_cli("gateway", "status", "--broker", str(self.node.data)).out.split())
+            return [topic for topic in (b"mail", b"post") if b"--produce " + topic in shown]
+        for topic in ("mail", "post"):
+            self.assertIn(b"--produce", ann.ask(topic).body)
+        wait_until(lambda: named() == [b"mail", b"post"], "the status names both")
+        self.local("auth allow front --produce post")
+        wait_until(lambda: named() == [b"mail"], "the status names the one that is left")
+
     def test_a_hidden_topic_does_not_look_live(self):
         secret = self.user("ann --produce mail --consume '>'")
         self.local("produce mail old --create")
