@@ -104,6 +104,7 @@ class Producing {
   bool json_ = false, interrupted_ = false, input_broken_ = false;
   std::uint64_t bytes_ = 0;
   std::uint64_t last_line_ = 0;  ///< number of the last line that was sent
+  std::string id_before_;
   std::vector<PartitionDescription> partitions_before_;
 };
 
@@ -203,6 +204,7 @@ int Producing::look_at_topic(Client& client) {
   if (given_.partition && *given_.partition >= static_cast<std::int64_t>(told->partitions.size()))
     return session_.complain(fmt::format("'{}' has no partition {}", given_.topic, *given_.partition),
                              fmt::format("its partitions are 0 to {}", told->partitions.size() - 1));
+  id_before_ = told->topic.id;
   partitions_before_ = told->partitions;
   retention_ = retention_of(*told);
   for (const SettingInfo& setting : told->settings)
@@ -394,6 +396,8 @@ std::optional<std::uint64_t> Producing::missing(Client& client) {
   while (true) {
     const std::uint64_t notices = client.statistics().notices;
     auto told = client.admin().describe_topic(given_.topic, session_.timeout()).get();
+    if (told && told->topic.id != id_before_)
+      told = Error{ErrorCode::unknown_topic, "the topic was deleted and created again meanwhile", false, 0};
     const StoredRecords came =
         told ? stored_between(partitions_before_, told->partitions) : StoredRecords{0, told.error()};
     if (told && came.records + notices >= sent) return notices;

@@ -486,6 +486,16 @@ class UnderWay(CliTest):
         self.refused("produce", "orders", "--acks", "none", "--timeout", "5", given=line, says=("1 of 1 record",))
         self.assertEqual(self.end_offset(), 1000)
 
+    def test_without_acknowledgement_the_records_of_another_topic_do_not_count(self):
+        writer = self.start("produce", "orders", "--acks", "none", stdin=subprocess.PIPE)
+        writer.stdin.write(b"lost\n")
+        writer.stdin.flush()
+        wait_until(lambda: self.end_offset() == 1, "the record is stored")
+        self.ok("topic", "delete", "orders", "--yes")
+        self.ok("produce", "orders", "of another writer", "--create")
+        self.assertIn(b"deleted and created again", writer.communicate(timeout=60)[1])
+        self.assertEqual(writer.returncode, 1)
+
     def test_memory_topics_say_so(self):
         self.topic("prices", "--set", "storage=memory")
         path = self.scratch / "line"
