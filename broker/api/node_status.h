@@ -34,7 +34,8 @@ struct NodeStatus {
   std::size_t topics = 0, partitions = 0;  ///< without the broker's own topics
   std::optional<storage::DiskSpace> disk;
   std::optional<storage::DiskSpace> journal_disk;  ///< only if the journals have their own disk
-  std::optional<Journal> journal;                  ///< in these two, nullopt: a shard did not answer
+  std::uint64_t min_free_bytes = 0;
+  std::optional<Journal> journal;  ///< in these two, nullopt: a shard did not answer
   std::optional<Connections> connections;
   std::uint64_t max_connections = 0, max_partitions = 0;
   std::uint64_t memory_bytes = 0, memory_budget_bytes = 0;

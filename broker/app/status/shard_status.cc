@@ -123,6 +123,7 @@ NodeStatus ShardUnit::status_of(const NodeSnapshot& node) {
     status.fetched_bytes += shard.services.fetched_bytes;
     status.write_ns.add(shard.shard.journal.write_ns);
   }
+  status.min_free_bytes = settings_.disk_min_free_bytes;
   status.max_connections = settings_.kafka_max_connections;
   status.max_partitions = partition_limit(services_.cluster(), settings_.topics_max_partitions);
   // The real figure would change the sizes of frames in a simulator, so its seeds would not repeat.

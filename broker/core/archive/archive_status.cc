@@ -21,7 +21,8 @@ ArchiveStatus archive_status_of(std::string_view row, const ArchiveOptions& opti
                        .most_chunks = stored.most_chunks(),
                        .broken_count = stored.broken_count(),
                        .damage = to_utf8(stored.damage()),
-                       .sweep_obstacle = to_utf8(stored.sweep_obstacle())};
+                       .sweep_obstacle = to_utf8(stored.sweep_obstacle()),
+                       .began_unrestored = stored.began_unrestored()};
   if (stored.has_exact()) status.exact = point_of(stored.exact());
   if (stored.has_mixed()) status.mixed = point_of(stored.mixed());
   if (stored.since_ms() != 0)

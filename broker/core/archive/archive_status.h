@@ -31,6 +31,7 @@ struct ArchiveStatus {
   std::vector<std::string> other_series = {}, broken_points = {};
   std::uint64_t broken_count = 0;
   std::string damage = {}, sweep_obstacle = {};
+  bool began_unrestored = false;
   bool is_uploading = false;
   std::uint64_t uploaded_bytes = 0, upload_bytes = 0;
 

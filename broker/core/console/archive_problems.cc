@@ -30,6 +30,12 @@ std::vector<Problem> problems_of_archive(const ArchiveStatus& archive, bool is_o
   if (!archive.sweep_obstacle.empty() && archive.obstacle.empty())  // an outage is only one problem
     found.push_back({"archive_grows", warning, "the archive's old points are not deleted: " + archive.sweep_obstacle,
                      "remove the cause, or begin a new series with `sluice archive now --new`"});
+  if (archive.began_unrestored && !archive.other_series.empty())
+    found.push_back({"archive_not_restored", warning,
+                     fmt::format("this cluster has begun without the data of the archive's series {}",
+                                 fmt::join(archive.other_series, ", ")),
+                     "if it has lost its disks, restore that series with `sluiced recover --archive --at SERIES`. "
+                     "Otherwise `sluice archive now --new` ends this warning"});
   if (archive.most_chunks >= kMostArchivedChunks / 5 * 4)
     found.push_back({"archive_chunks_nearly_used_up", warning,
                      fmt::format("a Raft group has {} chunks in the archive, and {} are allowed", archive.most_chunks,

@@ -173,9 +173,11 @@ void Figures::compare_with(const Figures& earlier) {
 
 std::optional<Millis> Totals::until_full() const {
   constexpr double kMostSeconds = 100 * 365 * 86'400.0;
-  if (fullest == nullptr || growth_a_second * kMostSeconds <= static_cast<double>(fullest->disk_free_bytes()))
-    return std::nullopt;
-  return Millis(static_cast<std::int64_t>(static_cast<double>(fullest->disk_free_bytes()) / growth_a_second * 1000));
+  if (fullest == nullptr) return std::nullopt;
+  const std::uint64_t free_bytes = fullest->disk_free_bytes();
+  const auto room = static_cast<double>(free_bytes - std::min(free_bytes, fullest->min_free_bytes()));
+  if (growth_a_second * kMostSeconds <= room) return std::nullopt;
+  return Millis(static_cast<std::int64_t>(room / growth_a_second * 1000));
 }
 
 Totals totals_of(const Figures& figures) {

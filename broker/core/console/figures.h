@@ -56,7 +56,8 @@ struct TopicFigures {
   double records_a_second = 0, bytes_a_second = 0;
   double growth_a_second = 0;  ///< of `bytes`: the mean over `watched`
   Millis watched{0};
-  bool lacks_size = false;      ///< it is a topic of telemetry, and may fill the disk
+  bool lacks_size = false;  ///< it is a topic of telemetry, and may fill the disk
+  bool is_half_restored = false;
   bool has_rates = true;        ///< false: a partition is unknown, or was so at the earlier time
   std::uint64_t counters = 0;   ///< it changes when another replica counts the bytes of a partition
   double share_of_fullest = 1;  ///< the part of its partitions that Totals::fullest holds

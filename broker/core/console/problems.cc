@@ -39,6 +39,7 @@ constexpr std::array kKnownProblems = {
     KnownProblem{"archive_behind", "nodes", false, true},
     KnownProblem{"archive_damaged", "nodes", false, true},
     KnownProblem{"archive_grows", "nodes", false, true},
+    KnownProblem{"archive_not_restored", "nodes", false, true},
     KnownProblem{"archive_chunks_nearly_used_up", "nodes", false, true},
     KnownProblem{"zones_alike", "nodes", false, true},
     KnownProblem{"zones_unequal", "nodes", false, true},
@@ -227,20 +228,33 @@ struct ProblemList {
                      "lower the retention of large topics, or make the disk larger", false, "topics"});
   }
 
+  /// Returns the first visible topic with this mark, and `topic NAME has` or `topic NAME and 2 more have`.
+  std::optional<std::pair<std::string, std::string>> topics_that(bool TopicFigures::* mark) const {
+    const auto has_mark = [&](const TopicFigures& one) { return one.*mark && may_see_topic(rights, one.name); };
+    const auto first = std::ranges::find_if(figures.topics, has_mark);
+    if (first == figures.topics.end()) return std::nullopt;
+    const auto more = std::count_if(first + 1, figures.topics.end(), has_mark);
+    return std::pair(first->name, fmt::format("topic {} {}", first->name,
+                                              more == 0 ? "has" : fmt::format("and {} more have", more)));
+  }
+
   void telemetry() {
-    const auto lacks_size = [this](const TopicFigures& one) {
-      return one.lacks_size && may_see_topic(rights, one.name);
-    };
-    const auto first = std::ranges::find_if(figures.topics, lacks_size);
-    if (first == figures.topics.end()) return;
-    const auto more = std::count_if(first + 1, figures.topics.end(), lacks_size);
-    found.push_back({"telemetry_without_size", Severity::notice,
-                     fmt::format("topic {} {} no size, so telemetry can fill the disk", first->name,
-                                 more == 0 ? "has" : fmt::format("and {} more have", more)),
-                     fmt::format("`sluice topic alter {} --set retention.bytes=share --set cleanup.policy=delete` "
-                                 "bounds it, and deletes the records beyond its share",
-                                 first->name),
-                     false, "topics"});
+    if (const auto topics = topics_that(&TopicFigures::lacks_size))
+      found.push_back({"telemetry_without_size", Severity::notice,
+                       topics->second + " no size, so telemetry can fill the disk",
+                       fmt::format("`sluice topic alter {} --set retention.bytes=share --set cleanup.policy=delete` "
+                                   "bounds it, and deletes the records beyond its share",
+                                   topics->first),
+                       false, "topics"});
+  }
+
+  void restores() {
+    if (const auto topics = topics_that(&TopicFigures::is_half_restored))
+      found.push_back({"restore_unfinished", Severity::notice,
+                       topics->second + " the settings of an unfinished restore, so records may be missing",
+                       "if no `sluice restore` is running, run it again with --skip-existing; it names the topics that "
+                       "you must delete first",
+                       false, "topics"});
   }
 
   void access() {
@@ -313,6 +327,7 @@ std::vector<Problem> problems_of(const Figures& figures, const Access& rights, c
     if (figures.balance) list.moves(*figures.balance);
     list.disk();
     list.telemetry();
+    list.restores();
     list.access();
   } else if (!figures.has_all_groups || std::ranges::any_of(figures.nodes, lacks_leaders)) {
     list.found.push_back({"not_served", Problem::Severity::error,

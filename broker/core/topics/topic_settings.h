@@ -75,6 +75,11 @@ struct TopicSettings {
   bool deletes() const { return cleanup != CleanupPolicy::compacts; }
   /// Whether the controller chooses `retention_bytes`, as a share of the budget for telemetry.
   bool has_share() const { return (given & (kTelemetryBit | kRetentionBytesBit)) == kTelemetryBit && !compacts(); }
+  /// Whether they are those that `sluice restore` gives a topic until it is filled (client/cli/backup/restore_topic.cc).
+  bool are_of_a_restore() const {
+    return retention_ms == -1 && (retention_bytes == -1 || has_share()) && max_message_bytes == 32U << 20 &&
+           timestamp_before_ms == kNoTimeLimit && timestamp_after_ms == kNoTimeLimit && !log_append_time;
+  }
   friend bool operator==(const TopicSettings&, const TopicSettings&) = default;
 };
 

@@ -6,6 +6,7 @@
 #include "broker/service/archive/archive_rows.h"
 #include "broker/service/cluster/stored_formats.h"
 #include "protocol/base/log.h"
+#include "protocol/platform/recovered_epochs.h"
 
 namespace sluice::broker {
 namespace {
@@ -128,12 +129,14 @@ void Archivist::note_round(Survey found) {
   manifest_ = std::exchange(found.last, {});
   if (found.series != row_.series()) sweeper_.stop();
   const auto noted = std::make_shared<pb::ArchiveRow>();
-  const auto note = [noted, found, seen = row_, now = context_.cluster_time(),
+  const bool is_new_cluster = row_.series().empty() && context_.view.epoch_floor() < kLeastRecoveredEpoch;
+  const auto note = [noted, found, is_new_cluster, seen = row_, now = context_.cluster_time(),
                      random = context_.random.next() | 1](pb::ArchiveRow& row) {
     if (row.round() != seen.round() || row.last_manifest() != seen.last_manifest()) return false;
     if (found.series != row.series()) row = row_of_new_series(row, found.series, now);
     row.set_round(row.round() + 1);
     if (row.pending() == 0) row.set_pending(random);
+    row.set_began_unrestored((is_new_cluster || row.began_unrestored()) && !found.others.empty());
     row.clear_other_series();
     for (const std::string& other : found.others) row.add_other_series(other);
     *noted = row;

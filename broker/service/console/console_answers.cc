@@ -254,6 +254,7 @@ void ConsoleAnswers::describe_node(const NodeStatus& status, pb::NodeFigures& in
   into.set_telemetry_budget_bytes(status.telemetry_budget_bytes);
   into.set_disk_total_bytes(status.disk ? status.disk->total_bytes : 0);
   into.set_disk_free_bytes(status.disk ? status.disk->free_bytes : 0);
+  into.set_min_free_bytes(status.min_free_bytes);
   into.set_memory_bytes(status.memory_bytes);
   into.set_memory_budget_bytes(status.memory_budget_bytes);
   into.set_kafka_connections(status.connections ? status.connections->kafka : 0);

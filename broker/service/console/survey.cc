@@ -159,6 +159,7 @@ void Survey::ask_logs(const RoundPtr& round) {
     figures.topics.push_back(
         {name, topic.id, topic.internal, memory, place, static_cast<std::uint32_t>(topic.partitions.size())});
     figures.topics.back().lacks_size = lacks_telemetry_size(topic);
+    figures.topics.back().is_half_restored = topic.settings.are_of_a_restore();
     PartitionIndex index(0);
     for (const PartitionPlacement& partition : topic.partitions) {
       if (memory && context_.view.level() < kLevelOfGroupRows &&

@@ -33,7 +33,7 @@ inline constexpr std::string_view kLingering = "clients_denied gateway_no_space"
 /// These need no figures of other nodes, so a list with gaps has them, too.
 inline constexpr std::string_view kKnownToEachNode =
     "groups_without_leader nodes_down node_replaced zones_broken zones_alike zones_unequal partitions_nearly_used_up "
-    "archive_behind archive_damaged archive_grows archive_chunks_nearly_used_up";
+    "archive_behind archive_damaged archive_grows archive_not_restored archive_chunks_nearly_used_up";
 
 inline constexpr std::array kCauses = {
     Cause{"broker_unreachable", "gateway_missing_right gateway_unauthenticated gateway_route_failing"},

@@ -145,6 +145,8 @@ TEST(Problems, ADiskFillsOnlyAfterTenMinutesOfGrowth) {
   EXPECT_TRUE(problems_of(figures, Access::of_administrator()).at(0).text.starts_with("the disk is full in 3 days"));
   figures.nodes[0].set_disk_free_bytes(8ULL << 30);
   EXPECT_EQ(problem_codes(figures), "");
+  figures.nodes[0].set_min_free_bytes(5ULL << 30);
+  EXPECT_TRUE(problems_of(figures, Access::of_administrator()).at(0).text.starts_with("the disk is full in 3 days"));
 }
 
 TEST(Problems, ProblemsComeBeforeWarningsAndThoseOfTheClusterComeOnce) {

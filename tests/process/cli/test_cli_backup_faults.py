@@ -64,6 +64,9 @@ class OtherBrokersAndUsers(NodesTest):
         self.start("restore", self.scratch / "copy", "--timeout", "120", f"--broker=127.0.0.1:{gate.port}")
         self.assertTrue(gate.reached.wait(60), "the topic is about to get its settings")
         self.assertIn("left by a restore that did not end", self.ok("backup", self.scratch / "part").err)
+        self.assertIn(b"topic mail has the settings of an unfinished restore", self.ok("status").out)
+        gate.open.set()
+        wait_until(lambda: b"unfinished restore" not in self.ok("status").out, "the notice ends with the restore")
 
     def test_a_user_is_told_that_it_may_not_see_all_queues(self):
         self.machine({"auth.new_directory": "guarded"})

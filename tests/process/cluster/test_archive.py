@@ -40,6 +40,19 @@ class Points(WithOrders):
         self.assertIn("archive_on_data_disk", self.problems())
         self.assertNotIn(b"archive", self.ok("changes").out)
 
+    def test_a_node_that_comes_back_empty_says_so_and_a_restored_one_does_not(self):
+        self.assertNotIn("archive_not_restored", self.problems())
+        old = self.ok("archive", "status", "--json").json()["series"]
+        self.rebuild(self.node)
+        self.node.start()
+        self.point()
+        self.assertIn(old, self.problems()["archive_not_restored"])
+        self.point("--new")
+        self.assertNotIn("archive_not_restored", self.problems())
+        self.restore("--at", old)
+        self.point()
+        self.assertNotIn("archive_not_restored", self.problems())
+
     def test_no_object_is_readable(self):
         content = b"".join((self.folder / name).read_bytes() for name in self.objects())
         self.assertEqual([text for text in (b"readable text", b"orders", (self.node.data / "auth.key").read_bytes()) if text in content], [])
