@@ -36,7 +36,8 @@ class ConsoleOfCluster(ConsoleSetUp, NodesTest):
         wait_until(lambda: search_often() and apis[0].read("nodes")["items"][1]["leads"], "node 2 gets its groups back")
         first = apis[0].read("records", topic="t", limit=1)
         nodes[0].kill()
-        self.await_leaders(nodes[1], without=1)
+        for node in nodes[1:]:
+            self.await_leaders(node, without=1)
         rest = apis[1].read("records", topic="t", cursor=first["cursor"])
         self.assertEqual(len({(one["partition"], one["offset"]) for one in first["items"] + rest["items"]}), 2 * PARTITIONS)
         wait_until(lambda: apis[1].read("status")["missing"] == [1], "the status names the node")
