@@ -219,9 +219,8 @@ Command service_route_verb(Session& session) {
       "An instance belongs to the first part that has its version. Without a part for *, the weights are percentages, "
       "and "
       "the other versions get the rest. If a part has no instance that is up, the other parts get its calls.",
-      "The split applies to requests, to the mesh, to pick() of the C++ library, and to `sluice service resolve`. "
-      "Clients of Consul "
-      "and DNS get all instances, and choose by themselves."};
+      "The split applies to requests, to gateways, to the mesh, to pick() of the C++ library, and to `sluice service "
+      "resolve`. DNS only leaves out versions with the weight 0, and clients of Consul get all instances."};
   verb.arguments = {
       service_argument(&given->name),
       {.name = "VERSIONS=WEIGHT", .help = "the parts [show the split]", .into = &given->parts, .required = false}};
