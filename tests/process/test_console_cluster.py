@@ -1,4 +1,7 @@
 """/api/v1/ at each node of a cluster."""
+import collections
+import concurrent.futures
+
 import clients
 from broker import wait_until
 from console_api import ConsoleSetUp
@@ -49,3 +52,23 @@ class ConsoleOfCluster(ConsoleSetUp, NodesTest):
         nodes[2].kill()
         wait_until(lambda: apis[1].read("status")["lag"] is None, "the lag is unknown")
         wait_until(lambda: "2 of the nodes are down" in apis[1].call("GET", "records", topic="t")[1].get("message", ""), "the error names its cause")
+
+    def test_a_change_follows_a_leader_that_hands_its_group_over(self):
+        self.machine()
+        nodes = self.grow()
+        api, errors = self.api_of(nodes[0]), []
+        api.post("topics/create", name="t", partitions=PARTITIONS)
+
+        def move_leaders():
+            for _ in range(5):
+                self.at(nodes[0], "node", "drain", "2")
+                self.at(nodes[0], "node", "drain", "2", "--end")
+                wait_until(lambda: self.status(nodes[0])["nodes"][1]["leads"], "node 2 leads again")
+        with concurrent.futures.ThreadPoolExecutor() as threads:
+            moves = threads.submit(move_leaders)
+            while not moves.done():
+                errors.append(api.call("POST", "records/send", topic="t", partition=len(errors) % PARTITIONS, value=str(len(errors)))[1].get("error"))
+            moves.result()
+        self.assertEqual(set(errors) - {"leadership_lost"}, {None}, "only an unknown outcome is left to the caller")
+        stored = collections.Counter(self.ok("consume", "t").lines())
+        self.assertEqual([nth for nth, error in enumerate(errors) if stored[str(nth)] > 1 or (not error and stored[str(nth)] != 1)], [])

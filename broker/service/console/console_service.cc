@@ -18,6 +18,7 @@ namespace {
 
 constexpr Millis kChangeLimit{15'000}, kClientsLimit{1'000};
 constexpr Millis kHistoryLimit{1'000};
+constexpr Millis kLeaderReturnsWithin{5'000}, kAskAgainAfter{50};
 constexpr Right kToReadTopic{Resource::topic, Operation::read};
 
 Error unknown_group(std::string_view id) { return {Errc::unknown_group, fmt::format("there is no group '{}'", id)}; }
@@ -162,12 +163,26 @@ void ConsoleService::ask_for_change(const Caller& caller, RaftGroupId group, pb:
                                     ConsoleAnswered done) {
   question.set_user(caller.login.user);
   question.set_address(caller.address);
-  ask_leader_of(context_, group, std::move(question), kChangeLimit,
-                [this, alive = std::weak_ptr(alive_), done = std::move(done)](pb::ConsoleAnswer answer) mutable {
-                  if (alive.expired()) return;
-                  has_changed_ = true;
-                  done(std::move(answer));
-                });
+  follow_leader(group, std::move(question), context_.clock.steady() + kLeaderReturnsWithin, std::move(done));
+}
+
+/// A leader that hands its group over refuses changes, and so does its successor until it is ready. Both do nothing then.
+void ConsoleService::follow_leader(RaftGroupId group, pb::ConsoleQuestion question, SteadyTime until,
+                                   ConsoleAnswered done) {
+  auto answered = [this, alive = std::weak_ptr(alive_), group, question, until,
+                   done = std::move(done)](pb::ConsoleAnswer answer) mutable {
+    if (alive.expired()) return;
+    has_changed_ = true;
+    const Result<void> outcome = outcome_of(answer);
+    const bool is_moving =
+        !outcome && (outcome.error().code == Errc::not_leader || outcome.error().code == Errc::not_ready);
+    if (!is_moving || context_.draining || context_.clock.steady() >= until) return done(std::move(answer));
+    context_.clock.call_after(
+        kAskAgainAfter, [this, alive, group, question = std::move(question), until, done = std::move(done)]() mutable {
+          if (!alive.expired()) follow_leader(group, std::move(question), until, std::move(done));
+        });
+  };
+  ask_leader_of(context_, group, std::move(question), kChangeLimit, std::move(answered));
 }
 
 void ConsoleService::send(const CallerPtr& caller, ProducePart part, UniqueFunction<void(Result<Offset>)> done) {

@@ -44,6 +44,7 @@ class ConsoleService final : public ConsoleApi {
   void ask_coordinator(const Caller& caller, std::string_view group, pb::ConsoleQuestion question,
                        UniqueFunction<void(Result<void>)> done);
   void ask_for_change(const Caller& caller, RaftGroupId group, pb::ConsoleQuestion question, ConsoleAnswered done);
+  void follow_leader(RaftGroupId group, pb::ConsoleQuestion question, SteadyTime until, ConsoleAnswered done);
 
   ServiceContext& context_;
   AccessApi& access_;
