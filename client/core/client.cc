@@ -62,6 +62,54 @@ void finish_records(Core& core, const std::vector<std::shared_ptr<Subscriber::Im
   for (const auto& pending : working)
     if (const auto idle = pending.get(); !idle) core.fail_run(idle.error());
 }
+
+/// Returns a copy of one of the core's lists of open handles.
+template <class T>
+std::vector<T> copy_of_handles(Core& core, const std::vector<T>& handles) {
+  const std::lock_guard lock(core.mutex);
+  return handles;
+}
+
+/// Ends all work but the registrations. On the loop's thread.
+void abandon_work(Core& core) {
+  abandon_transactions(core);
+  abandon_workers(core);
+  for (const auto& producer : copy_of_handles(core, core.producers)) producer->abandon();
+  for (const auto& subscriber : copy_of_handles(core, core.subscribers)) subscriber->abandon();
+  for (const auto& responder : copy_of_handles(core, core.responders)) responder->abandon();
+  for (const auto& read : std::vector(core.reads)) read->fail(make_error(ErrorCode::closed, "the client was closed"));
+  for (const auto& identity : std::vector(core.identities))
+    identity->end(make_error(ErrorCode::closed, "the client was closed"));
+}
+
+/// The last step of close(), which also ends the work that handlers have begun meanwhile. On the loop's thread.
+void end_client(Core& core) {
+  abandon_work(core);
+  for (const auto& registration : copy_of_handles(core, core.registrations)) registration->abandon();
+  core.cluster.close();
+  core.ended = true;
+  if (std::exchange(core.signals, nullptr)) core.runtime->unwatch(StopSignals::fd());
+  stop_readers(core);  // ends run()
+}
+
+/// A callback can't wait for the deregistrations, so the loop does, even if the last handle goes meanwhile.
+void deregister_and_end(const std::shared_ptr<Core>& core,
+                        const std::vector<std::shared_ptr<Registration::Impl>>& registrations, Millis timeout) {
+  for (const auto& registration : registrations) registration->muted = true;
+  core->post([core, registrations, timeout] {
+    core->runtime->keep_running(true);
+    abandon_work(*core);
+    const auto left = std::make_shared<std::size_t>(registrations.size());
+    for (const auto& registration : registrations)
+      registration->close(core->deadline(timeout), [core, left](const Result<void>&) {
+        if (--*left != 0) return;
+        core->post([core] {
+          end_client(*core);
+          core->runtime->keep_running(false);
+        });
+      });
+  });
+}
 }  // namespace
 
 struct Client::Impl {
@@ -382,28 +430,13 @@ CloseReport Client::Impl::close(std::chrono::milliseconds timeout) {
       if (const auto left = pending.get(); !left) core->fail_run(left.error());
   }
   release_locks(*core, time_to_leave(), !here);  // the work that they protect has ended
+  if (here && !registrations.empty()) {
+    deregister_and_end(core, registrations, time_to_leave());
+    return report;
+  }
   Pending<void> over;
-  core->post([core = core, producers, subscribers, responders, registrations, done = over.finisher()]() mutable {
-    {
-      // A handler may have begun more of them while it finished its record, for example to read an object.
-      const std::lock_guard lock(core->mutex);
-      producers = core->producers;
-      subscribers = core->subscribers;
-    }
-    abandon_transactions(*core);
-    abandon_workers(*core);
-    for (auto& producer : producers) producer->abandon();
-    for (auto& subscriber : subscribers) subscriber->abandon();
-    for (auto& responder : responders) responder->abandon();
-    for (auto& registration : registrations) registration->abandon();
-    for (const auto& read : std::vector(core->reads))
-      read->fail(make_error(ErrorCode::closed, "the client was closed"));
-    for (const auto& identity : std::vector(core->identities))
-      identity->end(make_error(ErrorCode::closed, "the client was closed"));
-    core->cluster.close();
-    core->ended = true;
-    if (std::exchange(core->signals, nullptr)) core->runtime->unwatch(StopSignals::fd());
-    stop_readers(*core);  // ends run()
+  core->post([core = core, done = over.finisher()] {
+    end_client(*core);
     done(Result<void>());
   });
   if (!here) (void)over.get();

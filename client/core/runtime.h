@@ -93,6 +93,8 @@ class Runtime {
     defer([done = std::move(done)]() mutable { done(fail(Errc::unsupported, "this runtime has no TLS")); });
     return {};
   }
+  /// On the loop's thread: while this is set, end() lets the loop go on. The caller must reset it in a limited time.
+  virtual void keep_running(bool /*keeps*/) {}
   /// From every thread, once no handle of the client is left: runs what was posted and ends. Waits for that, unless
   /// this thread is the loop's.
   virtual void end() {}

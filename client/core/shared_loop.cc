@@ -47,6 +47,7 @@ void SharedLoop::run() {
   }
   callbacks_.end();
   loop_.run();  // what was posted, up to the stop
+  loop_.run_while([this] { return keeps_running_; });
   loop_.close();
 }
 

@@ -41,6 +41,8 @@ class SharedLoop final : public sluice_detail::Driver {
   /// destroyed.
   void run();
   void end();
+  /// On the loop's thread: while this is set, run() goes on after end().
+  void keep_running(bool keeps) { keeps_running_ = keeps; }
 
   void post(UniqueFunction<void()> work);
   /// post() in two steps, for callers that hold a lock. After the lock, the caller calls rouse(), or work_off() if it
@@ -77,6 +79,7 @@ class SharedLoop final : public sluice_detail::Driver {
   std::atomic<int> alone_{0};    ///< written under the mutex: callers in a row who waited as the only one
   std::atomic<int> waiting_{0};  ///< written under the mutex: callers without an outcome who have not the loop
   std::atomic<bool> ending_{false};
+  bool keeps_running_ = false;  ///< the loop's thread
 
   std::mutex mutex_;
   std::condition_variable wanted_;  ///< the library's thread waits

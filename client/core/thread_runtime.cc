@@ -89,6 +89,7 @@ class ThreadRuntime final : public Runtime {
                                 const std::string& host, Dialled done) override {
     return client.connect(loop_->loop(), std::move(stream), host, std::move(done));
   }
+  void keep_running(bool keeps) override { loop_->keep_running(keeps); }
   void end() override {
     if (ended_.exchange(true) || inherited()) return;
     loop_->end();

@@ -102,6 +102,38 @@ TEST_F(DiscoveryTest, AnInstanceIsPickedOnlyWhileItIsUp) {
   EXPECT_TRUE(states_.become({})) << "the last handle deregisters";
 }
 
+TEST_F(DiscoveryTest, ACloseInACallbackDeregisters) {
+  std::promise<void> closed;
+  {
+    const sluice::Client client = connect();
+    const auto first = *client.register_service({.name = "orders", .id = "a"}).get();
+    const auto second = *client.register_service({.name = "orders", .id = "b"}).get();
+    client.admin().ping().then([&](const auto&) {
+      client.close(std::chrono::minutes(1));
+      closed.set_value();
+    });
+    closed.get_future().wait();
+  }
+  const auto catalog = client_.admin().catalog("orders").get();
+  ASSERT_TRUE(catalog);
+  EXPECT_EQ(catalog->instances.size(), 0U);
+}
+
+TEST_F(DiscoveryTest, AClientWhoseHandlesEndInACallbackDeregisters) {
+  const sluice::Service orders = client_.service("orders");
+  states_.watch(orders);
+  Program last = program("1");
+  ASSERT_TRUE(states_.become({{"1", "up"}}));
+  std::promise<void> dropped;
+  const auto ping = last.client.admin().ping();
+  ping.then([&](const auto&) {
+    last = {};
+    dropped.set_value();
+  });
+  dropped.get_future().wait();
+  EXPECT_TRUE(states_.become({}));
+}
+
 TEST_F(DiscoveryTest, AnInstanceChangesItsMetadata) {
   const auto self = *client_.register_service({.name = "orders", .meta = {{"a", "1"}, {"b", "2"}}}).get();
   EXPECT_EQ(self.set_meta("a", "\n").error().code, ErrorCode::invalid_argument);
