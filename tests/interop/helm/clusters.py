@@ -128,6 +128,19 @@ class OneNode(ClusterTest):
         self.assert_has_the_record()
 
 
+class ScaledByHand(ClusterTest):
+    def test_new_pods_join_a_single_node_only_after_an_upgrade(self):
+        self.values["replicas"] = 1
+        self.follow("Installing")
+        self.follow("The first login")
+        self.ok("kubectl", "scale", "statefulset/sluice", "--replicas=3")
+        wait_until(lambda: sum("helm upgrade" in pod.log() for pod in self.machines.history[1:]) == 2, "both new pods refuse to start", LIMIT_S)
+        self.values["replicas"] = 3
+        self.follow("Upgrades and settings")
+        self.await_nodes(3)
+        self.assert_has_the_record()
+
+
 class FiveNodes(ClusterTest):
     def test_they_know_their_zones_and_change_their_number_without_restarts(self):
         self.values["replicas"] = 5

@@ -110,6 +110,16 @@ class Rendering(ChartTest):
     def test_growth_beyond_three_restarts_no_pod(self):
         self.assertEqual(*(self.render(f"--set=replicas={count}")[NODES]["spec"]["template"] for count in (3, 64)))
 
+    def test_a_chart_for_one_node_starts_only_the_first_pod(self):
+        node = pod_of(self.render("--set=replicas=1")[NODES])["containers"][0]
+
+        def command(pod):
+            words = [expand(word, {"POD": pod}) for word in node["command"]]
+            return "env", f"POD={pod}", f"PATH={programs()}:{self.environment['PATH']}", *words, "--version"
+        self.assertEqual(self.ok(*command("sluice-0")), self.ok(programs() / "sluiced", "--version"))
+        for pod in ("sluice-1", "sluice-10"):
+            self.refused(f"{pod} does not start.*helm upgrade", *command(pod))
+
     def test_values_reach_the_pods_of_both_kinds(self):
         objects, given = self.render(EVERYTHING, "--set=metrics.podMonitor.enabled=true"), yaml.safe_load((HERE / "everything.yaml").read_text())
         for kind, name in (NODES, GATEWAYS):

@@ -28,7 +28,19 @@ spec:
       containers:
         - name: sluice
           {{- include "sluice.containerFields" $part | nindent 10 }}
+          {{- if eq (int .Values.replicas) 1 }}
+          # A single node lists only itself. If other pods joined it, it would found a second cluster after losing its volume.
+          command:
+            - sh
+            - -c
+            - |
+              case $POD in *-0) exec sluiced "$@" ;; esac
+              echo "$POD does not start, because the chart was installed for one node. Raise replicas in its values, and run helm upgrade." >&2
+              exit 1
+            - sluiced
+          {{- else }}
           command: [sluiced]
+          {{- end }}
           args:
             {{- include "sluice.nodeArgs" . | nindent 12 }}
           env:
