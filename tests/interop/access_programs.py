@@ -12,6 +12,7 @@ A program takes its parameters from the environment:
 
 It prints `acknowledged VALUE`, `consumed VALUE`, and `error TEXT` for each error that the library hands to it. The
 library's log goes to stderr. The program never makes a second client, so a library that gives up stops the records.
+The records must reach every partition, so they need keys if the library would otherwise stick to one.
 """
 import contextlib
 import os

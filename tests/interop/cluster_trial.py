@@ -2,8 +2,8 @@
 
 Each client is a service with a producer and a group of two, over TLS with a login (access_programs.py). It starts with the
 address of one node. Each failure strikes all three nodes in turn, so it meets the leaders and the coordinator. During
-each failure the service must get new records acknowledged, and consume all that were acknowledged. cluster_platform.py has
-other services for the same scenario.
+each failure the service must get new records acknowledged in every partition, and consume all that were acknowledged.
+cluster_platform.py has other services for the same scenario.
 """
 import collections
 import contextlib
@@ -29,6 +29,7 @@ def number_of(value):
 class Service:
     def __init__(self, site, client, command, partitions=2):
         self.site, self.title, self.name, self.problem = site, client.title, user_name(client.title), None
+        self.partitions = partitions
         site.sluice("topic", "create", self.name, "--partitions", str(partitions))
         secret = site.secret(self.name, "--produce", self.name, "--consume", self.name)
         self.line = f"sluice://{self.name}:{secret}@{','.join(site.names)}?ca=file:{site.ca}"
@@ -42,10 +43,23 @@ class Service:
 
     def continues(self):
         acknowledged = self.programs[0].acknowledged
-        before = len(acknowledged)
-        wait_until(lambda: len(acknowledged) > before + 1, "new records are acknowledged")
+        before = len(acknowledged) + 1  # one record may be from before the failure
+        wait_until(lambda: len(acknowledged) >= before + self.partitions, "new records are acknowledged")
+        wait_until(lambda: self.are_in_every_partition(set(acknowledged[before:])), "every partition has a new acknowledged record")
         due = set(acknowledged)
         wait_until(lambda: due <= self.programs[0].consumed | self.programs[1].consumed, "all acknowledged records are consumed")
+
+    def are_in_every_partition(self, values):
+        with contextlib.suppress(AssertionError):  # the command can fail while a node is away, or has not joined
+            return sum(not values.isdisjoint(some) for some in self.read().values()) == self.partitions
+
+    def read(self):
+        """Returns the values of each partition that has any."""
+        read = output(["env", f"SLUICE_BROKER={self.line}", self.site.program, "consume", self.name, "--format", r"%p %v\n"])
+        partitions = collections.defaultdict(list)
+        for partition, value in map(str.split, read.splitlines()):
+            partitions[partition].append(value)
+        return partitions
 
     def said(self):
         return self.programs[0].said()
@@ -57,10 +71,7 @@ class Service:
     def stored(self):
         """Describes the topic's records, all of which must be there in their order."""
         acknowledged = set(self.programs[0].acknowledged)
-        read = output(["env", f"SLUICE_BROKER={self.line}", self.site.program, "consume", self.name, "--format", r"%p %v\n"])
-        partitions = collections.defaultdict(list)
-        for partition, value in map(str.split, read.splitlines()):
-            partitions[partition].append(value)
+        partitions = self.read()
         values = [value for some in partitions.values() for value in some]
         if not acknowledged <= set(values):
             raise AssertionError(f"acknowledged records are lost: {sorted(acknowledged - set(values))[:5]}")

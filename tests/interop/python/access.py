@@ -112,7 +112,7 @@ class KafkaPython:
         producer = self.library.KafkaProducer(**self.settings, acks="all", max_block_ms=PATIENCE_MS)
         for value in VALUES:
             try:
-                producer.send(TOPIC, value).get()
+                producer.send(TOPIC, value, key=value).get()
                 say("acknowledged", value.decode())
             except self.library.errors.KafkaError as error:
                 report(error)
@@ -150,7 +150,7 @@ class Aio:
         async with self.library.AIOKafkaProducer(**self.settings, enable_idempotence=True) as producer:
             for value in VALUES:
                 try:
-                    await producer.send_and_wait(TOPIC, value)
+                    await producer.send_and_wait(TOPIC, value, key=value)
                     say("acknowledged", value.decode())
                 except self.library.errors.KafkaError as error:
                     report(error)

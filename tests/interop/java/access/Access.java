@@ -36,7 +36,7 @@ public final class Access {
     Producer<String, String> producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
     for (int nth = 0; ; ++nth) {
       String value = GROUP + "-" + nth;
-      producer.send(new ProducerRecord<>(TOPIC, value), (where, error) -> {
+      producer.send(new ProducerRecord<>(TOPIC, value, value), (where, error) -> {
         if (error == null) System.out.println("acknowledged " + value);
         else report(error);
       });

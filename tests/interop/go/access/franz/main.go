@@ -41,7 +41,7 @@ func client(more ...kgo.Opt) *kgo.Client {
 func producer() func(context.Context, []byte) error {
 	made := client(kgo.DefaultProduceTopic(trial.Topic))
 	return func(ctx context.Context, value []byte) error {
-		return made.ProduceSync(ctx, kgo.SliceRecord(value)).FirstErr()
+		return made.ProduceSync(ctx, kgo.KeySliceRecord(value, value)).FirstErr()
 	}
 }
 
