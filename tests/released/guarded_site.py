@@ -48,9 +48,10 @@ class Node(Broker):
         super().__init__(directory / str(number), settings=SETTINGS | {"peer.listen": f"{self.host}:{PEER_PORT}"})
         self.directory.mkdir(exist_ok=True)
         self.program, self.port, self.native_port = str(program), KAFKA_PORT, NATIVE_PORT
+        self.prefixes: dict[str, list[str]] = {}  # the words before a command, by its program
 
     def command(self) -> list[str]:
-        return [word.replace("127.0.0.1:", f"{self.host}:") for word in super().command()]
+        return [*self.prefixes.get(self.program, []), *(word.replace("127.0.0.1:", f"{self.host}:") for word in super().command())]
 
     @property
     def address(self) -> str:
