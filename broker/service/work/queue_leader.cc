@@ -187,7 +187,6 @@ Offset QueueLeader::read_for_trim(Offset before) {
     doomed_below_ = std::max(doomed_below_, readable);
     wake();
   }
-  // Most open transactions end within the time that a trim waits.
   return std::min(applied_->next, before);
 }
 

@@ -34,6 +34,8 @@ class QueueLeaders {
 
   /// The leaders in a partition, also in one that damage has stopped. The pointers are valid for this step.
   std::vector<QueueLeader*> in(const PartitionId& partition);
+  /// The number of trims that wait for a transaction (waiting_trim.h).
+  std::size_t& held_trims() { return held_trims_; }
 
   // See WorkService.
   Result<QueueLeader*> find(RaftGroupId group, const PartitionId& partition, QueueId queue);
@@ -60,6 +62,7 @@ class QueueLeaders {
   std::set<std::tuple<RaftGroupId, std::optional<PartitionId>, std::optional<QueueId>>> changed_;  ///< nullopt: all
   std::vector<Key> woken_;
   std::vector<std::shared_ptr<QueueLeader>> ended_;  ///< until the next step, because one may be calling
+  std::size_t held_trims_ = 0;
   bool steps_ = false;
   Clock::TimerId timer_ = 0;
 };

@@ -13,7 +13,9 @@
 namespace sluice::broker {
 namespace {
 
-constexpr Millis kTrimPollsEvery{20}, kTrimWaitsForMove{2'000};
+constexpr Millis kTrimPollsEvery{20}, kTrimWaitsForMove{2'000}, kHeldTrimPollsEvery{200};
+/// Of a shard. A transaction may last an hour, and clients repeat their trims meanwhile.
+constexpr std::size_t kMostHeldTrims = 1'000;
 
 struct WaitingTrim {
   PartitionId partition;
@@ -23,13 +25,38 @@ struct WaitingTrim {
   SteadyTime gives_up{0};
 };
 
+void await_saved_jobs(ServiceContext& context, WaitingTrim trim);
+
+/// A partition that damage has stopped may need this trim before the transaction can end.
+bool is_held_by_transaction(const Partition& partition, const std::vector<QueueLeader*>& leaders, Offset before) {
+  return !partition.failed && partition.state.last_stable_offset() < std::min(before, partition.state.end_offset()) &&
+         std::ranges::any_of(leaders, [before](const QueueLeader* leader) {
+           return leader->state().rules.isolation == Isolation::read_committed && leader->state().next < before;
+         });
+}
+
+void await_transaction(ServiceContext& context, WaitingTrim trim) {
+  std::size_t& held = context.service<QueueLeaders>().held_trims();
+  if (held >= kMostHeldTrims)
+    return trim.done(fail(Errc::busy,
+                          "an open transaction holds back jobs of a queue, and too many trims wait already; retry when "
+                          "`sluice transaction list` no longer shows it"));
+  ++held;
+  trim.gives_up = context.clock.steady() + kTrimWaitsForMove;
+  context.clock.call_after(kHeldTrimPollsEvery, [&context, trim = std::move(trim)]() mutable {
+    --context.service<QueueLeaders>().held_trims();
+    await_saved_jobs(context, std::move(trim));
+  });
+}
+
 void await_saved_jobs(ServiceContext& context, WaitingTrim trim) {
   const std::vector<QueueLeader*> leaders = context.service<QueueLeaders>().in(trim.partition);
   if (leaders.empty() || leaders.front()->replica()->lacks_room()) return trim.done({});
   Replica& replica = *leaders.front()->replica();
   Offset read = trim.before;
   for (QueueLeader* const leader : leaders) read = std::min(read, leader->read_for_trim(trim.before));
-  const Offset start = std::min(replica.find(trim.partition)->state.start_offset(), read);
+  const Partition& partition = *replica.find(trim.partition);
+  const Offset start = std::min(partition.state.start_offset(), read);
   const Offset first = replica.queues().first_job_for_spool(trim.partition, {start, read});
   if (read > trim.read_below || first > trim.saved_below) {
     trim.read_below = std::max(trim.read_below, read);
@@ -38,8 +65,10 @@ void await_saved_jobs(ServiceContext& context, WaitingTrim trim) {
   }
   if (first != trim.before && context.draining)
     return trim.done(fail(Errc::not_leader, "this node stops before the queues have saved their jobs; retry"));
-  if (first == trim.before || context.clock.steady() >= trim.gives_up) return trim.done({});
+  const bool is_held = is_held_by_transaction(partition, leaders, trim.before);
+  if (first == trim.before || (!is_held && context.clock.steady() >= trim.gives_up)) return trim.done({});
   for (QueueLeader* const leader : leaders) leader->spool().free_below(trim.before);
+  if (is_held) return await_transaction(context, std::move(trim));
   context.clock.call_after(
       kTrimPollsEvery, [&context, trim = std::move(trim)]() mutable { await_saved_jobs(context, std::move(trim)); });
 }

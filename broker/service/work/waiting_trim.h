@@ -1,7 +1,8 @@
 // A trim that waits while the queues of its partition save their jobs. They give up their other unread jobs on the way, so they
 // first store the trim's offset, and a later leader finishes it.
 //
-// Invariant: a queue delays a trim only while it reads or moves jobs, because a trim may have to free a full disk.
+// Invariants: a queue delays a trim only while it reads or moves jobs, or while an open transaction holds them back. Nothing
+// delays a trim on a full disk, because the trim may have to free it.
 // Thread safety: the shard of the partition's leader.
 #pragma once
 
@@ -13,7 +14,7 @@ class Replica;
 struct QueueState;
 
 /// Moves the waiting and dead jobs below `before` to their spools, including the unread ones.
-/// `done` is called once, perhaps inside this call. Errors: not_leader, if the node stops first.
+/// `done` is called once, perhaps inside this call. Errors: not_leader, if the node stops first; busy.
 void save_jobs_from_trim(ServiceContext& context, const PartitionId& partition, Offset before,
                          UniqueFunction<void(const Result<void>&)> done);
 

@@ -178,6 +178,31 @@ TEST_F(NeededRecords, ATrimSavesUnreadDelayedJobs) {
   EXPECT_EQ(sorted(work_for(2s)), (Offsets{2, 3, 7}));
 }
 
+TEST_F(NeededRecords, ATrimWaitsForTheTransactionThatHoldsDelayedJobsBack) {
+  begin();
+  const ProducerId producer(5);
+  append(batch_of({{.value = "0 ", .due = in(1h)}},
+                  {.producer_id = producer, .producer_epoch = 0, .base_sequence = 0, .transactional = true}),
+         0, {1});
+  publish_delayed(1, 1h);
+  std::size_t saved = 0, refused = 0;
+  for (int nth = 0; nth < 1'001; ++nth)
+    save_jobs_from_trim(leader_context(), partition(), Offset(2),
+                        [&](const Result<void>& outcome) { ++(outcome ? saved : refused); });
+  run(10s);
+  EXPECT_EQ(saved, 0U);
+  EXPECT_EQ(refused, 1U);
+  EXPECT_TRUE(answer_to<Result<void>>([&](auto done) {
+    replica().append_marker(partition(), {.producer = producer, .decision = Decision::commit, .number = 1}, done);
+  }));
+  run(1s);
+  EXPECT_EQ(saved, 1'000U);
+  submit(AdvanceStartCommand{partition(), Offset(2)});
+  EXPECT_EQ(jobs(), "2 waiting");
+  skip(1h);
+  EXPECT_EQ(sorted(work_for(2s)), offsets(0, 2));
+}
+
 TEST_F(NeededRecords, TheNextLeaderFinishesATrimThatHasGivenUpJobs) {
   begin({.keep = true});
   for (const auto delay : {0h, 1h, 0h, 0h}) publish_delayed(2, delay);
