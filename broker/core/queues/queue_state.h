@@ -28,7 +28,7 @@ struct JobNote {
 };
 struct JobTally {
   std::uint64_t count = 0;
-  JobNote last;  ///< of `retried`, `dead` and `lost`. The others store scanned(), counted_damage() and a trim
+  JobNote last;  ///< of `retried`, `dead` and `lost`. The others store scanned(), counted_damage(), a trim and a stall
 };
 
 /// The unread records that the leader has released for compaction.

@@ -8,6 +8,7 @@
 #include "broker/core/queues/job_intake.h"
 #include "broker/group/queue_machine.h"
 #include "broker/group/replica.h"
+#include "broker/service/cluster/stored_formats.h"
 #include "broker/service/spool/spool.h"
 #include "protocol/base/log.h"
 
@@ -42,6 +43,7 @@ QueueLeader::QueueLeader(QueuesOfShard& shard, Replica& replica, const std::shar
       records_(std::make_shared<JobRecords>(shard.cache, *this, [this] { resume_takes(); })),
       scan_(shard.cache, *this),
       spool_(std::make_unique<Spool>(shard.context, *this, shard.spools)) {
+  progress_.resume(state(), shard.context.clock.steady(), shard.context.cluster_time());
   leases_.take_over(now());
 }
 
@@ -115,9 +117,24 @@ void QueueLeader::review(std::optional<std::size_t> idle_workers) {
   if (index.memory.used_bytes > index.limit_bytes() && room() == 0) spool_->press();
   fresh_waits_ = fresh_jobs_lack_memory(board_, options());
   spool_->poke();
-  progress_.follow(state(), index.count(JobState::running) != 0, shard_.context.clock.steady());
+  follow_progress(time);
   log_->commit_soon();
   arm_timer(time);
+}
+
+std::optional<SteadyTime> QueueLeader::stores_stall_at() const {
+  return progress_.stores_at(board_.index().count(JobState::ready) + board_.index().count(JobState::running) != 0);
+}
+
+void QueueLeader::follow_progress(const JobTime& time) {
+  const SteadyTime steady = shard_.context.clock.steady();
+  progress_.follow(state(), board_.index().count(JobState::running) != 0, steady);
+  if (steady < stores_stall_at().value_or(SteadyTime::max())) return;
+  // The note's offset is that of the last trim.
+  JobNote note{.offset = std::max(state().tally(JobEvent::expired).last.offset, Offset(0)),
+               .reason = progress_.store(steady, WallTime(time.wall_ms))};
+  if (check_formats(shard_.context, kSpoolFormats, Errc::unsupported, "stored stalls"))
+    board_.note(JobEvent::expired, std::move(note));
 }
 
 /// Does what the time and the partition's start demand. The rest of a large amount follows in the next review.
@@ -306,8 +323,9 @@ void QueueLeader::arm_timer(const JobTime& time) {
   if (!index.lease_ends.empty()) within(index.lease_ends.begin()->first - time.leases);
   if (!index.retrying.empty()) at(*index.retrying.begin());
   if (!index.delayed.empty() && may_wake(*index.delayed.begin())) at(*index.delayed.begin());
-  if (!wait) return;
   Clock& clock = shard_.context.clock;
+  if (const auto stores_at = stores_stall_at()) within(*stores_at - clock.steady());
+  if (!wait) return;
   const SteadyTime due = clock.steady() + std::max(*wait, Nanos(0));
   if (timer_ != 0 && timer_at_ <= due) return;
   if (timer_ != 0) clock.cancel(timer_);

@@ -99,6 +99,8 @@ class QueueLeader final : public SpoolHost, public std::enable_shared_from_this<
   const Partition& partition() const;
   Offset end() const;
   Offset scan_end() const;
+  std::optional<SteadyTime> stores_stall_at() const;
+  void follow_progress(const JobTime& time);
   void catch_up(const JobTime& time);
   void drop_lost_jobs(const JobTime& time);
   void give_way_to_retention(const JobTime& time);

@@ -30,9 +30,11 @@ void await_saved_jobs(ServiceContext& context, WaitingTrim trim);
 /// A partition that damage has stopped may need this trim before the transaction can end.
 bool is_held_by_transaction(const Partition& partition, const std::vector<QueueLeader*>& leaders, Offset before) {
   return !partition.failed && partition.state.last_stable_offset() < std::min(before, partition.state.end_offset()) &&
-         std::ranges::any_of(leaders, [before](const QueueLeader* leader) {
-           return leader->state().rules.isolation == Isolation::read_committed && leader->state().next < before;
-         });
+         std::ranges::any_of(
+             leaders,
+             [before](const QueueLeader* leader) {
+               return leader->state().rules.isolation == Isolation::read_committed && leader->state().next < before;
+             });
 }
 
 void await_transaction(ServiceContext& context, WaitingTrim trim) {
@@ -73,7 +75,7 @@ void await_saved_jobs(ServiceContext& context, WaitingTrim trim) {
       kTrimPollsEvery, [&context, trim = std::move(trim)]() mutable { await_saved_jobs(context, std::move(trim)); });
 }
 
-/// The offset is in the note of the expired jobs, which has no other use.
+/// The offset is in the note of the expired jobs, whose reason belongs to JobProgress.
 Offset last_trim_of(const QueueState* queue) { return queue->tally(JobEvent::expired).last.offset; }
 
 }  // namespace
@@ -86,7 +88,8 @@ void save_jobs_from_trim(ServiceContext& context, const PartitionId& partition, 
   if (check_formats(context, kSpoolFormats, Errc::unsupported, "stored trims"))
     for (QueueLeader* const leader : leaders)
       if (std::max(leader->state().next, last_trim_of(&leader->state())) < before)
-        leader->board().note(JobEvent::expired, {.offset = before});
+        leader->board().note(JobEvent::expired,
+                             {.offset = before, .reason = leader->state().tally(JobEvent::expired).last.reason});
   // The boards may have delayed jobs that are not applied yet. One commit covers all queues of the Raft group.
   leaders.front()->commit(
       [&context, trim = WaitingTrim{partition, before, std::move(done)}](const Result<void>&) mutable {

@@ -104,6 +104,44 @@ TEST_F(WorkJobs, OnlyADoneJobCountsAsProgress) {
   EXPECT_EQ(progress(), "0 0 0");
 }
 
+TEST_F(WorkJobs, ANewLeaderGoesOnWithAStallUntilAJobIsDone) {
+  begin({.backoff = {1h}});
+  publish(4);
+  const auto progress = [this] {
+    const pb::LedQueue led = figures();
+    return fmt::format("{} {} {} {}", led.idle_ms() / 10'000, led.failures_in_a_row(), led.failing_ms() / 10'000,
+                       led.longest_work_ms() / 1000);
+  };
+  TestWorker& one = worker();
+  EXPECT_EQ(take(one, {2}), "0-1");
+  EXPECT_EQ(settle(one, 0, JobOutcome::retry), "ok");
+  run(3s);
+  EXPECT_EQ(settle(one, 1), "ok");
+  run(42s);
+  restart();
+  EXPECT_EQ(progress(), "4 0 0 3");
+  connect(one);
+  EXPECT_EQ(take(one, {1}), "2");
+  EXPECT_EQ(settle(one, 2, JobOutcome::retry), "ok");
+  run(22s);
+  checkpoint();
+  restart();
+  EXPECT_EQ(progress(), "6 1 2 3");
+  connect(one);
+  EXPECT_EQ(take(one, {1}), "3");
+  EXPECT_EQ(settle(one, 3), "ok");
+  restart();
+  EXPECT_EQ(progress(), "0 0 0 0");
+}
+
+TEST_F(WorkJobs, AClusterBelowLevel3StoresNoStall) {
+  begin();
+  set_level(2);
+  publish(1);
+  run(40s);
+  EXPECT_EQ(applied().tally(JobEvent::expired).last.offset, Offset(-1));
+}
+
 TEST_F(WorkJobs, SlowAndWaitingJobsHoldUpNoOther) {
   begin({.running = 10, .backoff = {1h}});
   publish(100);
