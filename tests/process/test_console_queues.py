@@ -53,6 +53,21 @@ class OneNode(ConsoleSetUp, CliTest):
         self.assertEqual(self.api.read("job", queue="q", id="mail/0/0")["state"], "finished")
         self.assertEqual((self.problems(), queue_metrics(self.node)), ({}, {"outcomes_total dead": 2, "outcomes_total done": 1, "outcomes_total purged": 1}))
 
+    def test_the_outcomes_begin_new_series_when_a_topic_leaves(self):
+        def outcomes():
+            return {(dict(labels)["outcome"], dict(labels).get("removed_topics")): value
+                    for (name, labels), value in test_metrics.parse(test_metrics.get(self.node.metrics_address)[1]).items()
+                    if name == "sluice_queue_outcomes_total" and value}
+        for topic in "second", "third":
+            self.topic(topic, "--partitions", "1")
+            self.send_lines(topic, "a")
+            self.work_off(topic, "q")
+        wait_until(lambda: outcomes() == {("dead", None): 2, ("done", None): 2}, "the outcomes of all topics")
+        self.ok("queue", "set", "q", "--remove-topic", "second", "--yes")
+        wait_until(lambda: outcomes() == {("dead", "1"): 2, ("done", "1"): 1}, "new series after the removal")
+        self.ok("topic", "delete", "mail", "--yes")
+        self.assertEqual(wait_until(lambda: ("dead", "1") not in (now := outcomes()) and now, "the deletion"), {("done", "2"): 1})
+
     def test_a_trim_names_the_queue_and_each_loss_is_a_warning(self):
         self.api.post("queue/purge", name="q", dead=True)
         self.api.post("queue/pause", name="q")

@@ -10,7 +10,7 @@ import clients
 from broker import BrokerTest, run_to_end, wait_until
 
 SAMPLE = re.compile(r'([a-z0-9_]+)(?:\{(.*)\})? (\S+)')
-LABEL = re.compile(r'([a-z]+)="((?:[^"\\]|\\.)*)"')
+LABEL = re.compile(r'([a-z_]+)="((?:[^"\\]|\\.)*)"')
 
 
 def get(address, path="/metrics"):

@@ -159,8 +159,8 @@ std::vector<ReportedQueue> reported_queues(const std::vector<QueueFigures>& queu
   order.resize(std::min(order.size(), kMostReportedQueues));
   std::vector<ReportedQueue> reported;
   for (const auto& [rank, queue] : order)
-    reported.push_back(
-        {phrase::shortened(queue->name), queue->workers, queue->seen_by(Access::of_administrator()), queue->muted});
+    reported.push_back({phrase::shortened(queue->name), queue->workers, queue->seen_by(Access::of_administrator()),
+                        queue->muted, queue->left_topics});
   return reported;
 }
 

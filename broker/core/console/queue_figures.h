@@ -80,6 +80,7 @@ struct QueueFigures {
   std::optional<std::pair<std::ptrdiff_t, std::int32_t>> first_answered = {};  ///< a place in `topics`, and a partition
   std::vector<std::string> recreated = {};                                     ///< see recreated_topics()
   bool muted = false;
+  std::uint64_t left_topics = 0;  ///< each took its outcomes out of the sums; only a survey has it
 
   static QueueFigures of(const DescribedQueue& described);
   const JobSums* in_topic(std::string_view topic) const;
@@ -100,6 +101,7 @@ struct ReportedQueue {
   std::size_t workers = 0;
   JobSums jobs = {};
   bool muted = false;
+  std::uint64_t left_topics = 0;
 };
 /// The 1,000 queues with most jobs among those that this node reports.
 std::vector<ReportedQueue> reported_queues(const std::vector<QueueFigures>& queues);

@@ -43,6 +43,7 @@ std::string encode_queue_row(const QueueDefinition& queue) {
   row.set_made_by_kafka(queue.made_by == WorkerKind::kafka);
   row.set_awaits_topic(queue.awaits_topic);
   row.set_after_topics(queue.after_topics);
+  row.set_left_topics(queue.left_topics);
   for (const std::string& topic : queue.deleted_topics) row.add_deleted_topics(topic);
   for (const auto& [name, value] : queue.given) {
     auto& setting = *row.add_settings();
@@ -60,6 +61,7 @@ Result<QueueDefinition> decode_queue_row(std::string_view name, std::string_view
   QueueDefinition queue{std::string(name), QueueId(row.id()), static_cast<QueuePhase>(row.phase()),
                         row.made_by_kafka() ? WorkerKind::kafka : WorkerKind::native, row.awaits_topic()};
   queue.after_topics = row.after_topics();
+  queue.left_topics = row.left_topics();
   for (const std::string& topic : row.deleted_topics()) queue.deleted_topics.push_back(topic);
   for (const auto& setting : row.settings()) queue.given[setting.name()] = setting.value();
   if (auto derived = derive_queue_rules(queue); !derived)

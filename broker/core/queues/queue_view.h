@@ -41,6 +41,7 @@ struct QueueDefinition {
   GivenQueueSettings given = {};
   std::uint64_t after_topics = 0;  ///< the highest revision of the topics' rows when the queue was created
   std::vector<std::string> deleted_topics = {};  ///< the latest topics that it has lost by their deletion
+  std::uint64_t left_topics = 0;                 ///< the number of ties that it has lost in any way
   // The rest is not encoded.
   QueueStart from = {};
   QueueRules rules = {};

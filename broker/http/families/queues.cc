@@ -67,7 +67,12 @@ MetricFamily queue_outcomes(const FamilySource& source) {
     // A sum that lacks a partition would look like a reset of the counter.
     if (!queue.jobs.is_whole()) continue;
     const auto outcome = [&](const char* name, std::uint64_t count) {
-      add_sample(family, {{"queue", queue.name}, {"outcome", name}}, static_cast<double>(count));
+      const auto value = static_cast<double>(count);
+      if (queue.left_topics == 0) return add_sample(family, {{"queue", queue.name}, {"outcome", name}}, value);
+      // A topic that leaves takes its counts along. So the rest is a new series, because a counter must not fall.
+      add_sample(family,
+                 {{"queue", queue.name}, {"outcome", name}, {"removed_topics", std::to_string(queue.left_topics)}},
+                 value);
     };
     outcome("done", queue.jobs.done_total);
     outcome("retried", queue.jobs.retried_total);

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "broker/core/queues/led_queues.pb.h"
+#include "broker/core/queues/queue_plan.h"
 #include "broker/core/queues/queue_view.h"
 #include "broker/core/stored_values.h"
 #include "broker/service/work/work_service.h"
@@ -19,6 +20,10 @@ std::set<RaftGroupId> list_queues(const ServiceContext& context, Figures& into) 
       queue.topics.push_back({topic->name, {.partitions = static_cast<std::uint32_t>(topic->partitions.size())}});
       for (const PartitionPlacement& partition : topic->partitions) groups.insert(partition.group);
     }
+    // A topic leaves the sums before its tie is removed.
+    queue.left_topics = definition.left_topics;
+    for (const auto& [topic, tie] : context.view.queues().ties_of(name))
+      if (tie.phase == QueueTie::Phase::detaching || tied_topic(context.view, tie) == nullptr) ++queue.left_topics;
     queue.muted = definition.muted;
     queue.recreated = recreated_topics(context.view, definition);
     queue.is_reported_here = !queue.topics.empty();

@@ -188,6 +188,7 @@ void QueueJobs::settle(Job& job) {
   using Phase = QueueTie::Phase;
   const QueueDefinition queue = context_.view.queues().rows().at(job.order.queue());
   const auto round = std::make_shared<Round>(Round{queue});
+  const bool counts_ties = check_formats(context_, kSpoolFormats, Errc::unsupported, "counts of topics").has_value();
   QueueView::Ties due;
   for (auto [topic, tie] : context_.view.queues().ties_of(queue.name)) {
     const bool is_deleted = tie.phase != Phase::detaching && tied_topic(context_.view, tie) == nullptr;
@@ -195,6 +196,7 @@ void QueueJobs::settle(Job& job) {
     if (tie.phase == Phase::attached || due.size() == kMostTiesAWrite) continue;
     due.emplace(topic, tie);
     if (is_deleted) remember_deleted_topic(round->queue, topic);
+    if (counts_ties && tie.phase == Phase::detaching) ++round->queue.left_topics;
     round->ties.push_back({tie_row_key({queue.name, topic}), std::nullopt, {}});
     if (tie.phase == Phase::attaching) round->ties.back().value = encode_tie_row({tie.topic, Phase::attached});
   }
