@@ -20,6 +20,8 @@ class Pace {
   /// `status` is 0 if the receiver has not answered.
   void note_failure(SteadyTime now, int status);
   void note_success() { *this = {}; }
+  /// One job tries the receiver at once. If it fails, the pauses go on.
+  void end_pause(SteadyTime now) { pause_ends_ = now; }
   /// The most jobs that the gateway may have.
   std::uint32_t places(SteadyTime now) const;
   SteadyTime pause_ends() const { return pause_ends_; }

@@ -22,7 +22,8 @@ Sender::Sender(const Context& context, Outlet& outlet, std::string name)
       refused_address_(context.problems, queue_),
       next_start_(context.clock, [this] { start(); }),
       next_clearance_(context.clock, [this] { begin_clearance(); }),
-      next_places_(context.clock, [this] { set_places(); }) {}
+      next_places_(context.clock, [this] { set_places(); }),
+      redrives_(context, queue_, [this] { on_redrive(); }) {}
 
 void Sender::define(std::string_view value) {
   const auto given = check_item_name("webhook", name_).and_then([&] { return decode_webhook(value); });
@@ -92,8 +93,14 @@ void Sender::rest() {
   set_places();
 }
 
+void Sender::on_redrive() {
+  pace_.end_pause(context_.clock.steady());
+  set_places();
+}
+
 void Sender::set_places() {
   const SteadyTime now = context_.clock.steady();
+  redrives_.watch_until(pace_.pause_ends());
   if (outlet_.reserve(wanted_bytes_))
     wanted_bytes_ = 0;
   else

@@ -12,6 +12,7 @@
 
 #include "client/gateway/webhooks/pace.h"
 #include "client/gateway/webhooks/post.h"
+#include "client/gateway/webhooks/redrive_watch.h"
 
 namespace sluice::gateway {
 
@@ -48,6 +49,7 @@ class Sender {
   void give_back();
   /// Takes no job for a second.
   void rest();
+  void on_redrive();
   void set_places();
 
   const Context& context_;
@@ -68,6 +70,7 @@ class Sender {
   WebhookFigures figures_;
   ProblemSlot problem_, refused_address_;
   Deadline next_start_, next_clearance_, next_places_;
+  RedriveWatch redrives_;
   Lifetime worker_life_;
 };
 

@@ -22,6 +22,25 @@ TEST_F(TimedWebhooks, AnOutageOfTheReceiverUsesFewAttempts) {
   EXPECT_EQ(site->counts["taken posts"], 50U);
 }
 
+TEST_F(TimedWebhooks, ARedriveEndsThePause) {
+  start();
+  Receiver dying(*site, 9'000, {}, {{"attempts", "1"}}), waiting(*site, 9'001, {}, {{"backoff", "1h"}});
+  dying.status = waiting.status = 503;
+  for (int nth = 0; nth < 50; ++nth) publish({.value = std::to_string(nth)});
+  site->run_for(10min);
+  dying.status = waiting.status = 200;
+  site->run_for(30s);
+  EXPECT_EQ(site->counts["taken posts"], 0U);
+  const Admin admin = site->client.admin();
+  const std::string dead_jobs = dying.queue().name, retries = waiting.queue().name;
+  ASSERT_TRUE(site->await([&] { return admin.redrive_jobs(dead_jobs); }));
+  site->run_for(10s);
+  EXPECT_EQ(site->counts["taken posts"], 50U);
+  ASSERT_TRUE(site->await([&] { return admin.redrive_jobs(retries, {.waiting = true}); }));
+  site->run_for(10s);
+  EXPECT_EQ(site->counts["taken posts"], 100U);
+}
+
 TEST_F(TimedWebhooks, ARunOfRefusedRecordsDoesNotStallTheLaterOnes) {
   start();
   const std::vector<Setting> settings{{"attempts", "8"}, {"backoff", "5s,5m"}};
