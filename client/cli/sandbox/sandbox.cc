@@ -83,7 +83,7 @@ Result<std::string> add_gateway_login(const AuthTable& auth, const std::string& 
   broker::User user;
   AuthWrites writes = {{broker::secret_key(kSandboxGateway, 0), secret_row(user, secret, false)}};
   writes.push_back({broker::user_key(kSandboxGateway), broker::encode_row(user)});
-  Grants grants = {{Kind::gateway, "sluice-gateway"}, {Kind::monitor}};
+  Grants grants = {{Kind::gateway, kSandboxGatewaySet}, {Kind::monitor}};
   for (const Kind kind : {Kind::produce, Kind::consume, Kind::call, Kind::serve, Kind::group})
     grants.push_back({kind, ">"});
   for (const Rule& rule : rules_to_allow(std::string(broker::kUserPrefix) + kSandboxGateway, grants))

@@ -148,8 +148,8 @@ bool SandboxServer::start_gateway(const Session& session, const std::string& lin
   const bool has_secret = line.starts_with("sluice://");
   if (has_secret) std::ofstream(directory_ + "/line") << line;
   return launch(session, "gateway",
-                {*program, "--broker", has_secret ? "file:" + directory_ + "/line" : line, "--listen", "127.0.0.1:0",
-                 "--nats", "127.0.0.1:0", "--cache-dir", directory_ + "/cache"});
+                {*program, "--broker", has_secret ? "file:" + directory_ + "/line" : line, "--name", kSandboxGatewaySet,
+                 "--listen", "127.0.0.1:0", "--nats", "127.0.0.1:0", "--cache-dir", directory_ + "/cache"});
 }
 
 bool SandboxServer::launch(const Session& session, const std::string& role, const std::vector<std::string>& words) {

@@ -18,6 +18,9 @@
 
 namespace sluice::cli {
 
+/// The sandbox's gateway has a set of its own, so it does not post the webhooks of the applied files.
+inline constexpr char kSandboxGatewaySet[] = "sluice-gateway-sandbox";
+
 /// The directory of the running `sluice`. Empty: it is unknown.
 std::string own_program_directory();
 

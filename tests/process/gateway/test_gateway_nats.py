@@ -1,6 +1,7 @@
 """The NATS port on an open broker: live subjects, topics, requests, jobs, and bad clients."""
 import json
 import ssl
+import subprocess
 import sys
 
 import clients
@@ -249,3 +250,17 @@ class Sandbox(GatewayTest):
         for flags in ([], ["--as", "ann"]):
             done = self.ok("sandbox", "--nats", "-f", str(self.scratch / "shop.yaml"), *flags, "--", sys.executable, "-c", STORE)
             self.assertEqual(done.json()["seq"], 1)
+
+    def test_its_gateway_runs_no_webhook_of_the_file(self):
+        file = self.scratch / "shop.yaml"
+        file.write_text(f"owner: shop\ntopics: {{mail: {{}}}}\nwebhooks: {{acme: {{topic: mail, url: 'https://127.0.0.1:{self.service().port}/'}}}}\n")
+        sandbox = self.start("sandbox", "--nats", "-f", str(file), "--", "sh", "-c", "echo $SLUICE_BROKER; cat", stdin=subprocess.PIPE)
+        inside = {"SLUICE_BROKER": sandbox.stdout.readline().decode().strip()}
+        self.assertEqual([one["webhook"] for one in self.ok("gateway", "webhook", "list", "--json", **inside).json()], ["acme"])
+        registered, = wait_until(lambda: self.ok("service", "list", "--json", **inside).json(), "the gateway has registered")
+
+        def reports():
+            told = self.run_cli("consume", registered["name"] + ".figures", **inside).json_lines()
+            return [one for one in told if one["state"] == "up"]
+        self.assertEqual(wait_until(reports, "the gateway reports")[0]["webhooks"], {})
+        sandbox.communicate(timeout=LIMIT_S)
