@@ -1,6 +1,8 @@
 // The records of the compacted topic NAME.problems. They let a problem outlast the gateway that has found it.
 //
 //   outcome/route/NAME, outcome/webhook/NAME    Verdict: it fails. A tombstone ends that
+//   outcome/service/NAME/ID                     Verdict: this instance takes no connection
+//   outcome/service/NAME/                       Verdict: a call has found no instance
 //   outcome/                                    Evidence: one second of calls at one gateway
 //   alert/RECEIVER/ALERT                        PostedAlert: the receiver awaits its end
 //   start                                       a reader that finds its own number has read all older records

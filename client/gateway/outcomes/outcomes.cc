@@ -33,6 +33,7 @@ void Outcomes::review() {
   if (!board_)
     board_.emplace(context_, context_.clients.logs, "outcome/", [this](std::string_view text) { hear(text); });
   if (!own.results.empty()) board_->announce(encode_kept(own));
+  share_problems_of_services();
   for (auto at = cases_.begin(); at != cases_.end();) {
     const auto here = own.results.find(at->first);
     if (decide(at->first, at->second, here != own.results.end() && !here->second.reason.empty())) {
@@ -45,14 +46,27 @@ void Outcomes::review() {
   }
 }
 
+void Outcomes::share_problems_of_services() {
+  routes_.backends().for_each([this](Backend& backend) { backend.share_problems(*board_); });
+  std::vector<std::string> without_route;
+  for (const auto& [key, row] : board_->rows()) {
+    if (!key.starts_with(Backend::kRows)) continue;
+    const std::string rest = key.substr(Backend::kRows.size());
+    if (!routes_.backends().find(rest.substr(0, rest.find('/')))) without_route.push_back(key);
+  }
+  for (const std::string& key : without_route) board_->set(key, {});
+}
+
 Evidence Outcomes::collect() {
   if (board_)
-    for (const auto& [key, row] : board_->rows())
+    for (const auto& [key, row] : board_->rows()) {
+      if (key.starts_with(Backend::kRows)) continue;
       if (const auto [found, is_new] = cases_.try_emplace(key, context_.problems); is_new) {
         found->second.verdict = decode_verdict(row).value_or(Verdict());
         // Only a part of the calls may have failed, so the first success proves little.
         if (key.starts_with(kRouteCase)) found->second.judge.take({.failed = 1}, context_.clock.steady());
       }
+    }
   Evidence own{context_.run};
   const auto add = [&](const std::string& key, const Results& results) {
     if (take(key, results)) own.results[key] = results;

@@ -2,6 +2,7 @@
 //
 // While results are suspicious, the gateways of a set exchange them, so all judge the same calls. The verdict is a row of
 // the Board. So all gateways have the problem, also after a restart, and a success at any of them can end it.
+// The backends keep `no_instance` and `instance_refuses` on the same Board.
 // Thread safety: the loop's thread. Owner: Gateway.
 #pragma once
 
@@ -29,6 +30,7 @@ class Outcomes {
     ProblemSlot problem;
   };
 
+  void share_problems_of_services();
   Evidence collect();
   void hear(std::string_view announced);
   /// Returns false if the results concern no case.

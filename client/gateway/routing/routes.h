@@ -22,6 +22,7 @@ class Routes {
   void end_changes();
 
   const RouteTable& table() const { return table_; }
+  const SharedByName<Backend>& backends() const { return targets_.backends; }
   /// Of the routes that had calls.
   std::map<std::string, RouteFigures> figures() const;
   /// Of the routes that had calls since the last time.

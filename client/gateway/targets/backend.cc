@@ -1,9 +1,16 @@
 #include "client/gateway/targets/backend.h"
 
 #include "client/gateway/definitions/grpc_only.h"
+#include "client/gateway/definitions/kept_problems.h"
 #include "protocol/base/words.h"
 
 namespace sluice::gateway {
+namespace {
+
+constexpr const char *kNoInstanceCode = "no_instance", *kInstanceRefusesCode = "instance_refuses";
+constexpr std::uint64_t kLeastRefusals = 3;
+
+}  // namespace
 
 Backend::Backend(const Context& context, std::weak_ptr<MeshIdentity>& identity, std::string name)
     : slow_callers(context.options.bounds.calls_of_a_service),
@@ -63,17 +70,24 @@ void Backend::review() {
   if (const auto failure = service_.failure()) return report(*failure);
   if (!is_ready_) return;
   if (!refusals_.empty()) {
-    std::set<std::string> up;
-    for (const Instance& instance : service_.instances())
-      if (instance.state == InstanceState::up) up.insert(instance.id);
+    const std::set<std::string> up = ids_that_are_up();
+    for (auto& [id, known] : refusals_)
+      if (!up.contains(id)) end_problem(known.problem, id);
     std::erase_if(refusals_, [&](const auto& one) { return !up.contains(one.first); });
   }
   review_identity();
   if (grpc_only_.empty() && !lacking_.is_raised()) return speaking_.clear();
   const Result<Choice> any = pick({}, {});
-  if (any) lacking_.clear();
+  if (any) end_problem(lacking_, {});
   if (any || any.error().code != ErrorCode::unsupported) return speaking_.clear();
   speaking_.raise({"grpc_only", any.error().message, kGrpcOnlyAdvice});
+}
+
+std::set<std::string> Backend::ids_that_are_up() const {
+  std::set<std::string> up;
+  for (const Instance& instance : service_.instances())
+    if (instance.state == InstanceState::up) up.insert(instance.id);
+  return up;
 }
 
 /// The certificate comes before the first call, because the broker may be away by then.
@@ -100,23 +114,72 @@ Result<Choice> Backend::pick(const std::string& key, const std::vector<Endpoint>
 }
 
 void Backend::report_no_instance(const Error& why) {
+  if (!lacking_.is_raised()) unshared_[""] = encode_kept(Verdict{lower_cased(name_), kNoInstanceCode});
+  raise_lack(why);
+}
+
+void Backend::raise_lack(const Error& why) {
   lacking_.raise(
-      {"no_instance", "the service " + why.message,
+      {kNoInstanceCode, "the service " + why.message,
        in_mesh_.empty() && !identity_
            ? "Start the service, or repair its failing check. This shows both: sluice service show " + name_
            : "Start the service, or make its instances fit its policy. This shows both: sluice mesh status"});
 }
 
+Backend::Refusals& Backend::refusals_of(const std::string& id) {
+  return refusals_.try_emplace(id, context_.problems, lower_cased(name_)).first->second;
+}
+
 void Backend::note_refusal(const Choice& instance) {
-  Refusals& known = refusals_.try_emplace(instance.id, context_.problems, lower_cased(name_)).first->second;
-  if (++known.count != 3) return;
-  known.problem.raise(
-      {"instance_refuses",
-       "the instance " + quote(instance.id) + " of " + quote(name_) +
+  if (++refusals_of(instance.id).count != kLeastRefusals) return;
+  unshared_[instance.id] = encode_kept(Verdict{lower_cased(name_), kInstanceRefusesCode});
+  raise_refusals(instance.id);
+}
+
+void Backend::raise_refusals(const std::string& id) {
+  refusals_of(id).problem.raise(
+      {kInstanceRefusesCode,
+       "the instance " + quote(id) + " of " + quote(name_) +
            " is up, but takes no connection: its calls go to other instances",
        "Start or remove it, and register it with --check. This shows its address and version: sluice service show " +
            name_,
        false});
+}
+
+void Backend::note_answer(const Choice& instance) {
+  const auto known = refusals_.find(instance.id);
+  if (known == refusals_.end()) return;
+  end_problem(known->second.problem, instance.id);
+  refusals_.erase(known);
+}
+
+void Backend::end_problem(ProblemSlot& problem, const std::string& id) {
+  if (problem.is_raised()) unshared_[id].clear();
+  problem.clear();
+}
+
+void Backend::share_problems(Board& board) {
+  const std::string prefix = std::string(kRows) + lower_cased(name_) + "/";
+  for (const auto& [id, row] : std::exchange(unshared_, {})) board.set(prefix + id, row);
+  const Board::Rows& rows = board.rows();
+  // A gateway keeps its own finding, because the instance may refuse only this one.
+  for (auto& [id, known] : refusals_)
+    if (known.count < kLeastRefusals && !rows.contains(prefix + id)) known.problem.clear();
+  if (!is_ready_) return;
+  std::optional<std::set<std::string>> up;
+  for (auto row = rows.lower_bound(prefix); row != rows.end() && row->first.starts_with(prefix); ++row) {
+    const std::string id = row->first.substr(prefix.size());
+    if (id.empty()) {
+      const Result<Choice> any = pick({}, {});
+      if (any)
+        unshared_[id].clear();
+      else if (any.error().code == ErrorCode::not_found)
+        raise_lack(any.error());
+    } else if (const auto known = refusals_.find(id); known == refusals_.end() || !known->second.problem.is_raised()) {
+      if (!up) up = ids_that_are_up();
+      up->contains(id) ? raise_refusals(id) : unshared_[id].clear();
+    }
+  }
 }
 
 void Backend::report(Problem problem) {
