@@ -183,6 +183,7 @@ class WiredGateway final : public Gateway {
            "Check the broker: sluice status. Restart the gateway if a new installation has replaced its cluster"});
     else
       cut_off_.clear();
+    if (cut_off_.is_raised() && !definitions_.is_refused()) outcomes_.note_outage();
     if (std::exchange(trusted_logins_, admission_.trusts_logins()) && !trusted_logins_)
       for (Visit& visit : visits_)
         if (visit.caller && !visit.present_route().given.is_public) visit.end_lasting(Ending::reconnect);

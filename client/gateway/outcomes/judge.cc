@@ -1,5 +1,7 @@
 #include "client/gateway/outcomes/judge.h"
 
+#include <algorithm>
+
 namespace sluice::gateway {
 namespace {
 
@@ -39,6 +41,14 @@ void Judge::take(const Results& results, SteadyTime now) {
     failed_ -= window_.front().failed;
     window_.pop_front();
   }
+}
+
+void Judge::excuse(SteadyTime now) {
+  calls_ = failed_ = std::min<std::uint64_t>(failed_, 1);
+  window_.assign(calls_, {now, 1, 1});
+  failed_in_a_row_ = std::min<std::uint64_t>(failed_in_a_row_, 1);
+  missed_in_a_row_ = std::min<std::uint64_t>(missed_in_a_row_, 1);
+  first_failure_ = first_miss_ = now;
 }
 
 Judge::Finding Judge::finding(Kind kind, SteadyTime now) const {

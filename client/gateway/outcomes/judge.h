@@ -18,6 +18,8 @@ class Judge {
   static bool is_suspicious(const Results& results);
 
   void take(const Results& results, SteadyTime now);
+  /// The failures so far have another cause. One of each kind stays, so the judge still awaits a success.
+  void excuse(SteadyTime now);
   Finding finding(Kind kind, SteadyTime now) const;
 
  private:

@@ -69,7 +69,8 @@ Evidence Outcomes::collect() {
     }
   Evidence own{context_.run};
   const auto add = [&](const std::string& key, const Results& results) {
-    if (take(key, results)) own.results[key] = results;
+    // The other gateways may have had no outage.
+    if (take(key, results) && (results.reason.empty() || !is_excused(key))) own.results[key] = results;
   };
   for (const auto& [name, results] : routes_.collect_results()) add(kRouteCase + name, results);
   auto before = std::exchange(posted_, webhooks_.figures());
@@ -93,6 +94,11 @@ void Outcomes::hear(std::string_view announced) {
   for (const auto& [key, results] : evidence->results) take(key, results);
 }
 
+bool Outcomes::is_excused(const std::string& key) const {
+  return context_.clock.steady() < excused_until_ && key.starts_with(kRouteCase) &&
+         !(board_ && board_->rows().contains(key));
+}
+
 bool Outcomes::take(const std::string& key, const Results& results) {
   const bool may_open = Judge::is_suspicious(results) && cases_.size() < kMostRoutes + kMostWebhooks;
   if (results.empty() || (!may_open && !cases_.contains(key))) return false;
@@ -113,6 +119,10 @@ bool Outcomes::decide(const std::string& key, Case& open, bool has_failed_here) 
   if (finding == Judge::Finding::sound || (!is_stored && open.problem.is_raised())) {
     if (key.starts_with(kRouteCase)) routes_.find(key.substr(key.find('/') + 1))->target->note_repair();
     return false;
+  }
+  if (is_excused(key)) {
+    open.judge.excuse(context_.clock.steady());
+    return true;
   }
   if (!is_stored && finding != Judge::Finding::failing) return true;
   if (!is_stored || (has_failed_here && row->second != encode_kept(open.verdict)))

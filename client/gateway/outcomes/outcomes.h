@@ -21,6 +21,9 @@ class Outcomes {
 
   /// Call this once a second, when the gateway has its routes.
   void review();
+  /// Call this while the broker is away. No route begins to fail until the calls that wait for it have ended, because
+  /// the problem of an idle route would outlast the outage.
+  void note_outage() { excused_until_ = context_.clock.steady() + kBrokerPatience; }
 
  private:
   struct Case {
@@ -33,6 +36,7 @@ class Outcomes {
   void share_problems_of_services();
   Evidence collect();
   void hear(std::string_view announced);
+  bool is_excused(const std::string& key) const;
   /// Returns false if the results concern no case.
   bool take(const std::string& key, const Results& results);
   /// Returns false if the case is closed. Only a gateway with a new failure changes the reason of a stored verdict.
@@ -46,6 +50,7 @@ class Outcomes {
   std::optional<Board> board_;                    ///< from the first route or webhook on
   std::map<std::string, WebhookFigures> posted_;  ///< at the last review
   std::map<std::string, Case> cases_;             ///< by `route/NAME` or `webhook/NAME`
+  SteadyTime excused_until_ = SteadyTime::min();
 };
 
 }  // namespace sluice::gateway

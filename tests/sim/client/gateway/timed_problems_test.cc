@@ -28,7 +28,8 @@ class TimedProblems : public TimedTest {
     site->run_for(time);
     std::string codes;
     for (const auto& gateway : site->gateways) {
-      for (const Problem& problem : gateway->problems.present) codes += problem.code;
+      for (const Problem& problem : gateway->problems.present) codes += problem.code + ' ';
+      if (codes.ends_with(' ')) codes.pop_back();
       codes += ';';
     }
     return codes;
@@ -101,6 +102,33 @@ TEST_F(TimedProblems, ARefusingInstanceOutlastsRestartsUntilItAnswersOrLeaves) {
   EXPECT_EQ(problems_after(10s), ";;");
   const Registration again = register_at(9'002);
   EXPECT_EQ(problems_after(5s), ";;");
+}
+
+TEST_F(TimedProblems, TheFailuresOfAnOutageDoNotMakeAnIdleRouteFail) {
+  start();
+  site->add_route("in", {.publish = kTopic});
+  EXPECT_EQ(ask(0, "/in", "first").status, 200);
+  site->nodes[0]->die(true);
+  for (int nth = 0; nth < 8; ++nth) EXPECT_GE(ask(0, "/in", "lost").status, 503);
+  site->nodes[0]->boot();
+  EXPECT_EQ(problems_after(1min), ";");
+}
+
+TEST_F(TimedProblems, AFailingRouteOutlastsAnOutageAndIsFoundAfterIt) {
+  start();
+  const Registration instance = register_at(9'000);
+  const auto fail_calls = [&](const std::string& path) {
+    for (int nth = 0; nth < 6; ++nth) EXPECT_EQ(ask(0, path).status, 502);
+  };
+  for (const char* const name : {"early", "late"}) site->add_route(name, {.service = "billing"});
+  fail_calls("/early");
+  EXPECT_EQ(problems_after(15s), "route_failing;");
+  cut_off(0, 20s);
+  site->run_for(6s);
+  fail_calls("/late");
+  EXPECT_EQ(problems_after(1min), "route_failing;");
+  fail_calls("/late");
+  EXPECT_EQ(problems_after(15s), "route_failing route_failing;");
 }
 
 }  // namespace
