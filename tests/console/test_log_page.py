@@ -5,7 +5,7 @@ import urllib.parse
 
 import clients
 import otlp
-from telemetry_shop import TAG, TRACE, TelemetryTest, field, framed, log_record, record
+from telemetry_shop import TAG, TRACE, TelemetryTest, field, framed, log_record, record, span_records
 
 LINES = ".line code"
 
@@ -52,6 +52,18 @@ class LogPage(TelemetryTest):
         self.log("shop", self.line(1, "own", trace=TRACE))
         self.log("billing", self.line(2, "of a service without spans", trace=TRACE))
         self.ok("topic", "alter", "otlp_spans", "--partitions", "23", "--yes")
+        self.visit(f"logs?trace={TRACE}", "only the services with spans are searched: shop")
+
+    def test_a_trace_is_found_if_its_writer_hears_late_of_the_usual_16_partitions(self):
+        def store(partition, *traces):
+            self.send_records("otlp_spans", *span_records("shop", *(otlp.span(one, 1) for one in traces)), flags=("--partition", partition))
+        self.topic("otlp_spans", "--partitions", "1")
+        store("0", *range(1, 100))
+        self.ok("topic", "alter", "otlp_spans", "--partitions", "16", "--yes")
+        store("15", 100)
+        store("0", TRACE)
+        self.log("shop", self.line(1, "own", trace=TRACE))
+        self.log("billing", self.line(2, "of a service without spans", trace=TRACE))
         self.visit(f"logs?trace={TRACE}", "only the services with spans are searched: shop")
 
     def test_a_trace_has_the_lines_of_the_traces_that_link_to_it(self):

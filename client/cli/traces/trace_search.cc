@@ -82,6 +82,23 @@ class SpanCollector {
   std::uint64_t unreadable_ = 0, spans_left_out_ = 0, traces_left_out_ = 0;
 };
 
+/// No topic records its growth. But the oldest records of the first partition show it, because fewer partitions would have
+/// put at least every other trace there wrongly. Too few records prove nothing, and such a topic is quickly read.
+Result<bool> may_have_grown(const Lookup& lookup, const std::vector<TopicPartition>& partitions) {
+  constexpr std::int64_t kSampledRecords = 64;
+  auto first = stretches_in(lookup, {partitions.front()}, {});
+  if (!first) return first.error();
+  const Range sample{first->front().range.start, first->front().range.start + kSampledRecords};
+  if (first->front().range.end < sample.end) return true;
+  bool is_misplaced = false;
+  const auto read = read_range(lookup, first->front(), sample, [&](const Record& record) {
+    if (record.key && partition_of_key(*record.key, static_cast<std::int32_t>(partitions.size())) != 0)
+      is_misplaced = true;
+  });
+  if (!read) return read.error();
+  return is_misplaced;
+}
+
 /// Finds the records that these traces may have from a time when the topic had fewer partitions. They are older than the last
 /// partition's oldest record. So there are few or none if the topic has never grown.
 Result<std::vector<Stretch>> stretches_before_growth(const Lookup& lookup, std::vector<TopicPartition> partitions,
@@ -96,11 +113,14 @@ Result<std::vector<Stretch>> stretches_before_growth(const Lookup& lookup, std::
   const auto oldest = lookup.client.admin().offsets({{partitions.back(), Position::time(0)}}, lookup.timeout).get();
   if (!oldest) return oldest.error();
   if (oldest->front().error) return *oldest->front().error;
-  // A gateway may have heard late of new partitions. A topic with the usual number has hardly grown, and must stay fast.
+  // A gateway may have heard late of new partitions. A topic that began with the usual number must stay fast.
   const bool is_usual = partitions.size() == telemetry::topic_spec(telemetry::kSpanTopic).partitions;
-  if (const std::int64_t oldest_ms = oldest->front().timestamp_ms; oldest_ms >= 0)
+  if (const std::int64_t oldest_ms = oldest->front().timestamp_ms; oldest_ms >= 0) {
+    const Result<bool> has_grown = is_usual ? may_have_grown(lookup, partitions) : Result<bool>(true);
+    if (!has_grown) return has_grown.error();
     period.until_ms = std::min(period.until_ms.value_or(INT64_MAX),
-                               std::min(oldest_ms, INT64_MAX / 2) + (is_usual ? 0 : 5 * kMinuteMs));
+                               std::min(oldest_ms, INT64_MAX / 2) + (*has_grown ? 5 * kMinuteMs : 0));
+  }
   std::erase_if(partitions, [&](const TopicPartition& one) { return !earlier.contains(one.partition); });
   return stretches_in(lookup, partitions, period);
 }

@@ -1,4 +1,5 @@
 """`sluice trace`, the broker's part of a trace, and the trace context of the other verbs."""
+import base64
 import json
 import time
 
@@ -140,6 +141,21 @@ class MorePartitions(TraceTest):
             self.ok("topic", "alter", "otlp_spans", "--partitions", partitions, "--yes")
             self.assertEqual([len(self.trace(str(trace)).json()["spans"]) for trace in traces], [nth] * 8)
         self.assertEqual([one["spans"] for one in self.trace().json()], [3] * 8)
+
+    def test_a_trace_has_the_spans_of_a_writer_that_hears_late_of_the_usual_16_partitions(self):
+        def store(partition, traces):
+            records = ({"key": otlp.trace_id(one), "value_base64": base64.b64encode(otlp.to_protobuf(otlp.traces("shop", [otlp.span(one, 1)]))).decode()}
+                       for one in traces)
+            self.ok("produce", "otlp_spans", "--partition", str(partition), "--format", "json", given="\n".join(map(json.dumps, records)).encode())
+        for older in (0, 100):
+            with self.subTest(older=older):
+                self.topic("otlp_spans", "--partitions", "1")
+                store(0, range(100, 100 + older))
+                self.ok("topic", "alter", "otlp_spans", "--partitions", "16", "--yes")
+                store(15, [99])
+                store(0, range(1, 4))
+                self.assertEqual([len(self.trace(str(trace)).json()["spans"]) for trace in range(1, 4)], [1] * 3)
+            self.ok("topic", "delete", "otlp_spans", "--yes")
 
 
 class Context(GatewayTest):

@@ -3,7 +3,7 @@
 import { ApiError, wrongInput } from "../api";
 import { number } from "../format";
 import { MINUTE_MS, type Period } from "../times";
-import type { StoredRecord, Topic } from "../types";
+import type { SearchStep, StoredRecord, Topic } from "../types";
 import { type Inquiry } from "./inquiry";
 import { SPAN_TOPIC, TRACE_DIGITS, compare, headerOf, partitionOfTrace, typedTraceId, wholeId } from "./names";
 import { leftOut } from "./period";
@@ -13,6 +13,7 @@ import { grouped } from "./trace_tree";
 
 const MOST_SPANS = 10_000;
 const USUAL_PARTITIONS = 16;
+const SAMPLED_RECORDS = 64;
 const KEYS_AT_ONCE = 20;
 const MOST_LINKED_TRACES = 20;
 
@@ -32,12 +33,25 @@ export async function spanTopic(inquiry: Inquiry): Promise<Topic | undefined> {
   return undefined;
 }
 
+/** Whether the oldest records of the first partition belong elsewhere, or are too few to tell. */
+async function mayHaveGrown(inquiry: Inquiry, { name, partitions }: Topic): Promise<boolean> {
+  const { partition, start, end } = partitions[0];
+  if (start === null || end === null || end - start < SAMPLED_RECORDS) return true;
+  const last = await inquiry.attempt<StoredRecord>("record", { topic: name, partition, offset: start + SAMPLED_RECORDS - 1, instead: "next" });
+  if (last instanceof ApiError) return true;
+  const sample = await inquiry.attempt<SearchStep>("records", { topic: name, partition, to: last.timestamp_ms + 1, limit: SAMPLED_RECORDS });
+  if (sample instanceof ApiError || sample.items.length === 0) return true;
+  return sample.items.some(({ key }) => key?.length === TRACE_DIGITS && partitionOfTrace(key, partitions.length) !== partition);
+}
+
 /** Records up to this time may lie where fewer partitions have put them. The rule is that of client/cli/traces/trace_search.cc. */
-async function latestGrowthMs(inquiry: Inquiry, { name, partitions }: Topic): Promise<number> {
+async function latestGrowthMs(inquiry: Inquiry, topic: Topic): Promise<number> {
+  const { name, partitions } = topic;
   const { partition, start, end } = partitions[partitions.length - 1];
   if (start === end) return Infinity;
   const oldest = await inquiry.attempt<StoredRecord>("record", { topic: name, partition, offset: start, instead: "next" });
-  return oldest instanceof ApiError ? Infinity : oldest.timestamp_ms + (partitions.length === USUAL_PARTITIONS ? 0 : 5 * MINUTE_MS);
+  if (oldest instanceof ApiError) return Infinity;
+  return oldest.timestamp_ms + (partitions.length !== USUAL_PARTITIONS || (await mayHaveGrown(inquiry, topic)) ? 5 * MINUTE_MS : 0);
 }
 
 /** Passes the records of these traces to `take`, until the effort is spent. */
