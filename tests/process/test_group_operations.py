@@ -97,6 +97,17 @@ class OneNode(Operator, CliTest):
         self.ok("group", "remove-member", "g", "pod")
         self.assertEqual((self.connections(), self.problems()), ([], [("group_crash_loop", "warning")]))
 
+    def test_a_restart_keeps_the_warning_for_a_member_that_has_failed(self):
+        self.set_position("g", "t", 194)
+        client = self.native()
+        self.join(client)
+        client.close()
+        wait_until(lambda: self.connections() == [], "the member is removed")
+        self.ok("group", "unmute", "g")  # its answer proves that the earlier records of the group are durable
+        self.node.restart()
+        self.assertIn("the session of the last one has ended", self.page()["cause"]["text"])
+        self.assertEqual(self.problems(), [("group_without_members", "warning")])
+
     def test_the_library_goes_on_from_a_moved_position(self):
         member = self.start("consume", "t", "--group", "g", "--follow")
         self.assertEqual([int(member.stdout.readline()) for _ in range(200)], list(range(200)))

@@ -17,6 +17,8 @@ namespace sluice::broker {
 inline constexpr std::uint32_t kLevel = 3;
 /// From this level on, consumer groups may be muted.
 inline constexpr std::uint32_t kLevelOfMutedGroups = 2;
+/// From this level on, the records of a consumer group keep the facts behind its warnings.
+inline constexpr std::uint32_t kLevelOfGroupWarnings = 3;
 /// From this level on, the cluster may have defaults for topics, and a node follows the row of its log level.
 inline constexpr std::uint32_t kLevelOfLiveSettings = 2;
 /// From this level on, a write of `_config` may be a request for sessions, locks or a transaction.

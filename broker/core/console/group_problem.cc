@@ -12,7 +12,7 @@
 namespace sluice::broker {
 namespace {
 
-/// A group that has been without members for longer may have been given up on purpose.
+/// A group whose members left in order longer ago may have been given up on purpose.
 constexpr std::int64_t kGivenUpAfterMs = 3'600'000;
 /// A smaller lag is only a notice, if the members have left in order.
 constexpr std::uint64_t kLeastLagOfAWarning = 100;
@@ -61,7 +61,8 @@ std::optional<Problem> problem_of_group(const GroupFigures& group, std::int64_t 
   };
   if (cause->code == "crash_loop") return explained("group_crash_loop", warning, "is in a crash loop");
   if (cause->code == "no_members") {
-    if (group.facts.turnover.failures > 0) return explained("group_without_members", warning, behind);
+    if (group.facts.turnover.failures > 0 || group.facts.last_member_failed)
+      return explained("group_without_members", warning, behind);
     const auto is_recent = [&](const PositionFigures& one) { return one.committed_ms > now_ms - kGivenUpAfterMs; };
     // The members of a quiet topic commit nothing.
     if (group.facts.turnover.leaves == 0 && std::ranges::none_of(group.positions, is_recent)) return std::nullopt;

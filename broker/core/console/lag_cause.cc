@@ -123,6 +123,12 @@ std::optional<LagCause> cause_among_members(const GroupFigures& group, const Pos
                     fmt::format("The group has no members. The connection or the session of {} has ended. {}",
                                 phrase::count(group.facts.turnover.failures, "member"), lag),
                     "Look at the members' logs, and start them again. " + bad_record_text(largest), &largest};
+  if (!group.has_consumers() && group.facts.last_member_failed)
+    return LagCause{"no_members",
+                    "The group has no members. The connection or the session of the last one has ended. " + lag,
+                    "Look at the members' logs, and start them again. Delete a group that nobody needs. " +
+                        bad_record_text(largest),
+                    &largest};
   if (!group.has_consumers())
     return LagCause{"no_members", "The group has no members. " + lag,
                     "Start its consumers. Mute a group that runs only now and then, and delete one that nobody needs.",

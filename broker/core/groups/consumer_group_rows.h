@@ -1,6 +1,6 @@
 // The records of groups whose partitions the broker assigns.
 //
-//   group   key  i16 100, group                value  ConsumerGroupRow  (consumer_group.proto)
+//   group   key  i16 100, group                value  ConsumerGroupRow  (consumer_group.proto). Header as in group_rows.h
 //   member  key  i16 101, group, member id     value  ConsumerMemberRow
 //   mute    key  i16 102, group                value  one byte, 1. A group of either protocol may have this record
 //   queue   key  i16 103, queue                value  ShareGroupRow. It claims the name

@@ -70,6 +70,7 @@ struct GroupFacts {
   bool self_assigned = false;             ///< consumers that are no members have committed within the last minute
   PendingCommits pending = {};            ///< only with the history
   PassedLoss loss = {};                   ///< it ends an hour after the latest records
+  bool last_member_failed = false;        ///< it is stored, and means something only while the group has no members
 };
 
 }  // namespace sluice::broker

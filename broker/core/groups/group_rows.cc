@@ -11,7 +11,20 @@ namespace {
 enum KeyVersion : std::int16_t { kOffsetKeyOfOld = 0, kOffsetKey = 1, kGroupKey = 2 };
 constexpr std::int16_t kOffsetValue = 3, kExpiringOffsetValue = 1;
 constexpr std::int16_t kGroupValue = 3;
-constexpr std::string_view kHeader = "sluice";
+constexpr std::string_view kHeader = "sluice", kFailureMark = "\1";
+
+/// Other headers mean nothing here.
+std::optional<ByteSpan> own_header_in(std::string_view headers) {
+  ByteReader in(as_bytes(headers));
+  while (in.remaining() > 0 && !in.failed()) {
+    const auto name_bytes = in.zigzag32();
+    const std::string_view name = as_text(in.take(static_cast<std::size_t>(std::max(0, name_bytes))));
+    const auto bytes = in.zigzag32();
+    const ByteSpan value = in.take(static_cast<std::size_t>(std::max(0, bytes)));
+    if (!in.failed() && name == kHeader) return value;
+  }
+  return std::nullopt;
+}
 
 std::string text_of(ByteWriter& out) { return std::string(as_text(out.span())); }
 
@@ -146,18 +159,19 @@ Result<CommittedOffset> decode_offset(std::string_view value, std::string_view h
   offset.committed_ms = in.be<std::int64_t>();
   if (version == kExpiringOffsetValue) offset.expires_ms = in.be<std::int64_t>();
   if (in.failed()) return broken("position");
-  // Other headers mean nothing here.
-  ByteReader header(as_bytes(headers));
-  while (header.remaining() > 0 && !header.failed()) {
-    const auto name_bytes = header.zigzag32();
-    const std::string_view name = as_text(header.take(static_cast<std::size_t>(std::max(0, name_bytes))));
-    const auto bytes = header.zigzag32();
-    ByteReader mark(header.take(static_cast<std::size_t>(std::max(0, bytes))));
-    if (header.failed() || name != kHeader) continue;
+  if (const auto own = own_header_in(headers)) {
+    ByteReader mark(*own);
     offset.topic_mark = mark.be<std::uint64_t>();
     offset.since_ms = mark.be<std::int64_t>();
   }
   return offset;
+}
+
+std::vector<RecordHeader> failure_headers() { return {{std::string(kHeader), std::string(kFailureMark)}}; }
+
+bool has_failure_header(std::string_view headers) {
+  const auto own = own_header_in(headers);
+  return own && as_text(*own) == kFailureMark;
 }
 
 // ---- Groups ----

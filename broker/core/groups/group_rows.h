@@ -8,6 +8,7 @@
 //   group     key    i16 2, group
 //             value  i16 3, protocol type, i32 generation, protocol, leader, i64 time of the state, members: id, instance,
 //                    client id, host, i32 rebalance timeout, i32 session timeout, subscription, assignment
+//             header "sluice": one byte, 1, if the latest change of the members was a failure. From level 3 on
 //
 // Numbers are big endian. A text has its length before it (i16, -1: null), and so have bytes and lists (i32). Pure.
 #pragma once
@@ -82,6 +83,9 @@ std::string encode_offset(const CommittedOffset& offset);
 std::vector<RecordHeader> offset_headers(const CommittedOffset& offset);
 /// `headers` as they are encoded in the record. Errors: malformed, unsupported (version).
 Result<CommittedOffset> decode_offset(std::string_view value, std::string_view headers);
+/// The record of a group of either protocol has these after the failure of a member.
+std::vector<RecordHeader> failure_headers();
+bool has_failure_header(std::string_view headers);
 std::string encode_group(const StoredGroup& group);
 /// Errors: malformed, unsupported (version).
 Result<StoredGroup> decode_group(std::string_view value);

@@ -4,6 +4,14 @@
 #include <utility>
 
 namespace sluice::broker {
+namespace {
+
+bool is_failure_of_member(MemberChange change) {
+  using enum MemberChange;
+  return change == disconnected || change == timed_out || change == too_slow;
+}
+
+}  // namespace
 
 void MemberHistory::add(std::string_view group, MemberEvent event, std::size_t disconnected) {
   if (events_ >= kMostEvents) {
@@ -47,10 +55,15 @@ Turnover MemberHistory::turnover(std::string_view group, std::int64_t now_ms) co
   for (const MemberEvent& event : at->second.events) {
     if (event.time_ms <= now_ms - Turnover::kMinutes * 60'000) continue;
     ++(event.change == joined ? sum.joins : sum.leaves);
-    if (event.change == disconnected || event.change == timed_out || event.change == too_slow) ++sum.failures;
+    if (is_failure_of_member(event.change)) ++sum.failures;
     if (event.is_restart) sum.restarts_ms.push_back(event.time_ms);
   }
   return sum;
+}
+
+bool MemberHistory::ends_with_failure(std::string_view group) const {
+  const auto at = groups_.find(group);
+  return at != groups_.end() && is_failure_of_member(at->second.events.back().change);
 }
 
 }  // namespace sluice::broker

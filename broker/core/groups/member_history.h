@@ -24,6 +24,8 @@ class MemberHistory {
   /// The newest first.
   std::vector<MemberEvent> events(std::string_view group) const;
   Turnover turnover(std::string_view group, std::int64_t now_ms) const;
+  /// Whether the latest event is one of Turnover::failures.
+  bool ends_with_failure(std::string_view group) const;
 
  private:
   struct OfGroup {

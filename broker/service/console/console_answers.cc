@@ -66,6 +66,7 @@ void describe_group(GroupStanding standing, pb::CoordinatedGroup& into) {
   into.set_self_assigned(facts.self_assigned);
   into.set_lost_records(facts.loss.records);
   into.set_lost_topic(facts.loss.topic);
+  into.set_last_member_failed(facts.last_member_failed);
   for (const std::string& name : facts.missing_topics) into.add_missing_topics(name);
   into.set_joins(facts.turnover.joins);
   into.set_leaves(facts.turnover.leaves);

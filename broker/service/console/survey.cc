@@ -63,7 +63,8 @@ GroupFigures surveyed_group(const pb::CoordinatedGroup& told) {
   group.facts = {.muted = told.muted(),
                  .turnover = {told.joins(), told.leaves(), told.failures()},
                  .self_assigned = told.self_assigned(),
-                 .loss = {told.lost_records(), told.lost_topic()}};
+                 .loss = {told.lost_records(), told.lost_topic()},
+                 .last_member_failed = told.last_member_failed()};
   for (const std::string& name : told.missing_topics()) group.facts.missing_topics.push_back(name);
   for (const std::int64_t time_ms : told.restarts_ms()) group.facts.turnover.restarts_ms.push_back(time_ms);
   for (const std::string& name : told.subscribed()) group.subscribed.push_back(name);

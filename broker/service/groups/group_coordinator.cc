@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/core/cluster/levels.h"
 #include "broker/core/groups/consumer_protocol.h"
 #include "broker/core/groups/member_checks.h"
 #include "broker/service/groups/share_groups.h"
@@ -230,6 +231,10 @@ Millis GroupCoordinator::beat_interval() const {
                     shard_.options.most_beat_interval);
 }
 
+bool GroupCoordinator::stores_warnings() const {
+  return shard_.context.nodes == nullptr || shard_.context.view.level() >= kLevelOfGroupWarnings;
+}
+
 void GroupCoordinator::write(std::string_view group, std::vector<MembersRow> rows,
                              UniqueFunction<void(Result<void>)> done) {
   if (stopped_)
@@ -237,7 +242,13 @@ void GroupCoordinator::write(std::string_view group, std::vector<MembersRow> row
         [done = std::move(done)]() mutable { done(fail(Errc::not_leader, "the group has another coordinator")); });
   if (const auto at = groups_.find(group); at != groups_.end()) ++at->second.writes;
   std::vector<CoordinatorRow> records;
-  for (MembersRow& row : rows) records.push_back({std::move(row.key), std::move(row.value)});
+  const bool notes_failure = history_.ends_with_failure(group) && stores_warnings();
+  for (MembersRow& row : rows) {
+    const bool is_marked =
+        notes_failure && row.value && (row.key == group_key(group) || row.key == consumer_group_key(group));
+    records.push_back({std::move(row.key), std::move(row.value)});
+    if (is_marked) records.back().headers = failure_headers();
+  }
   writer_.write(RowWriter::Kind::group, std::move(records),
                 [this, id = std::string(group), done = std::move(done)](Result<void> written) mutable {
                   done(std::move(written));

@@ -168,6 +168,8 @@ class GroupCoordinator final : private GroupHost {
   void remember_skips(const GroupChange& change);
   /// Whether this commit would take back a skip. Any later position, and any commit of a tool, ends that protection.
   bool undoes_skip(const CommitRequest& request, const CommitPart& part);
+  /// Whether all nodes know the formats of kLevelOfGroupWarnings.
+  bool stores_warnings() const;
   GroupFacts facts(std::string_view group, bool with_history) const;
   GroupSigns signs(const std::string& group, const LogRanges& ranges) const;
 

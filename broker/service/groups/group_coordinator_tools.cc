@@ -61,6 +61,8 @@ GroupFacts GroupCoordinator::facts(std::string_view group, bool with_history) co
   const auto series = self_assigned_.find(group);
   told.self_assigned = series != self_assigned_.end() && now() < series->second.until;
   told.loss = losses_->recent(group);
+  for (const std::string& key : {group_key(group), consumer_group_key(group)})
+    if (const auto record = records_->find(key)) told.last_member_failed = has_failure_header(record->headers);
   const auto at = groups_.find(group);
   if (at == groups_.end()) return told;
   const Group& there = at->second;

@@ -122,6 +122,18 @@ TEST(Problems, AGroupOfAQuietTopicWasInUseUntilItsMembersLeft) {
   EXPECT_EQ(problem_codes(figures), "group_without_members! ");
 }
 
+TEST(Problems, AGroupWhoseLastMemberHasFailedIsNotGivenUp) {
+  Figures figures = figures_with(billing());
+  GroupFigures& group = figures.groups[0];
+  group.positions[0].committed_ms -= 99 * kOneMinuteMs;
+  group.facts.last_member_failed = true;
+  EXPECT_EQ(problem_codes(figures), "") << "it has members again";
+  group.members.clear();
+  EXPECT_EQ(problem_codes(figures), "group_without_members! ");
+  group.facts.muted = true;
+  EXPECT_EQ(problem_codes(figures), "");
+}
+
 TEST(Problems, AMutedGroupReportsOnlyItsLosses) {
   Figures figures = figures_with(billing());
   GroupFigures& group = figures.groups[0];

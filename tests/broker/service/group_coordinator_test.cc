@@ -345,6 +345,26 @@ TEST_F(GroupCoordinatorTest, ANewCoordinatorKnowsAllConsumersAtOnce) {
   EXPECT_FALSE(is_present());
 }
 
+TEST_F(GroupCoordinatorTest, TheFailureOfTheLastMemberIsKnownUntilTheNextOneJoins) {
+  make();
+  const auto has_failed = [&](const char* group) { return machine->groups().describe(group).facts.last_member_failed; };
+  sync("classic", join("classic"));
+  beat("new", "a");
+  machine->run(Millis(60'000));
+  machine->crash();
+  EXPECT_TRUE(has_failed("classic"));
+  EXPECT_TRUE(has_failed("new"));
+
+  const JoinReply joined = join("classic");
+  sync("classic", joined);
+  EXPECT_TRUE(machine->groups().leave("classic", {{joined.member, std::nullopt}}).at(0));
+  beat("new", "b");
+  beat("new", "b", kLeaves);
+  machine->run(Millis(100));
+  EXPECT_FALSE(has_failed("classic"));
+  EXPECT_FALSE(has_failed("new"));
+}
+
 TEST_F(GroupCoordinatorTest, OutlivesItsReplica) {
   make();
   Shard& shard = *machine->context().shard;
