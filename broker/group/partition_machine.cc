@@ -104,6 +104,7 @@ std::optional<Result<std::uint64_t>> PartitionMachine::apply(const Command& comm
   if (partition == nullptr) return unknown(advance->partition);
   if (!partition->memory) group_.before_change(*partition);
   if (!partition->memory && partition->state.apply_advance_start(advance->start)) {
+    partition->start_moved_ms = time_ms;
     partition->log->advance_start(partition->state.start_offset());
     spill_.count(*partition);
     group_.context.observer.partition_changed(advance->partition, false);

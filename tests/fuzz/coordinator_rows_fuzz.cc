@@ -31,11 +31,13 @@ void fuzz(std::string_view bytes) {
   round_trip(bytes, parse_group_key, group_key);
   round_trip(bytes, parse_consumer_group_key, consumer_group_key);
   round_trip(bytes, parse_mute_key, mute_key);
+  round_trip(bytes, parse_losses_key, losses_key);
   round_trip(bytes, parse_share_group_key, share_group_key);
 
   round_trip(bytes, [](std::string_view value) { return decode_offset(value, {}); }, encode_offset);
   round_trip(encode_offset({}), [bytes](std::string_view value) { return decode_offset(value, bytes); }, encode_offset);
   round_trip(bytes, decode_group, encode_group);
+  round_trip(bytes, decode_losses, encode_losses);
   round_trip(bytes, decode_consumer_group, encode_consumer_group);
   round_trip(
       bytes, [](std::string_view value) { return decode_consumer(consumer_key("g", "m"), value); }, encode_consumer);

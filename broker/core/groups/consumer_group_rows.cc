@@ -11,7 +11,7 @@ namespace sluice::broker {
 namespace {
 
 constexpr std::int16_t kConsumerGroupKey = 100, kConsumerKey = 101, kMuteKey = 102, kShareGroupKey = 103,
-                       kShareMemberKey = 104;
+                       kShareMemberKey = 104, kLossesKey = 105;
 
 std::string key_with(std::int16_t version, std::string_view group, std::optional<std::string_view> member = {}) {
   ByteWriter out;
@@ -82,6 +82,9 @@ std::optional<std::string> parse_consumer_group_key(std::string_view key) {
 }
 std::string mute_key(std::string_view group) { return key_with(kMuteKey, group); }
 std::optional<std::string> parse_mute_key(std::string_view key) { return group_in_key(kMuteKey, key); }
+std::string losses_key(std::string_view group) { return key_with(kLossesKey, group); }
+std::string all_losses_prefix() { return {'\0', static_cast<char>(kLossesKey)}; }
+std::optional<std::string> parse_losses_key(std::string_view key) { return group_in_key(kLossesKey, key); }
 std::string share_group_key(std::string_view queue) { return key_with(kShareGroupKey, queue); }
 std::string share_groups_prefix() { return {'\0', static_cast<char>(kShareGroupKey)}; }
 std::optional<std::string> parse_share_group_key(std::string_view key) { return group_in_key(kShareGroupKey, key); }
@@ -102,6 +105,22 @@ Result<StoredConsumerGroup> decode_consumer_group(std::string_view value) {
   pb::ConsumerGroupRow row;
   if (!parse(value, row)) return fail(Errc::malformed, "a stored consumer group can't be read");
   return StoredConsumerGroup{row.epoch(), row.target_epoch(), row.empty_ms(), row.created_ms()};
+}
+
+std::string encode_losses(const StoredLosses& losses) {
+  pb::GroupLossesRow row;
+  row.set_total(losses.total);
+  row.set_recent(losses.recent);
+  row.set_topic(losses.topic);
+  row.set_latest_ms(losses.latest_ms);
+  return serialized(row);
+}
+
+Result<StoredLosses> decode_losses(std::string_view value) {
+  pb::GroupLossesRow row;
+  if (!parse(value, row) || row.latest_ms() < 0)
+    return fail(Errc::malformed, "the stored losses of a consumer group can't be read");
+  return StoredLosses{row.total(), row.recent(), row.topic(), row.latest_ms()};
 }
 
 std::string encode_consumer(const StoredConsumer& member) {

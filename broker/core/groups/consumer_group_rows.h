@@ -5,6 +5,7 @@
 //   mute    key  i16 102, group                value  one byte, 1. A group of either protocol may have this record
 //   queue   key  i16 103, queue                value  ShareGroupRow. It claims the name
 //   sharer  key  i16 104, queue, member id     value  ShareMemberRow
+//   losses  key  i16 105, group                value  GroupLossesRow, for either protocol. From level 3 on
 //
 // Texts have an i16 length before them. Kafka's tools skip the versions of keys that they don't know. Pure.
 #pragma once
@@ -43,6 +44,13 @@ struct StoredConsumer {
   bool reconnects = false;               ///< it has no instance, and finds a new coordinator at once
   friend bool operator==(const StoredConsumer&, const StoredConsumer&) = default;
 };
+/// The deleted records that a group's commits have passed.
+struct StoredLosses {
+  std::uint64_t total = 0;
+  std::uint64_t recent = 0;  ///< since the last hour without a loss
+  std::string topic = {};    ///< of the latest ones
+  std::int64_t latest_ms = 0;
+};
 
 std::string consumer_group_key(std::string_view group);
 std::string consumer_key(std::string_view group, std::string_view member);
@@ -53,6 +61,9 @@ std::string consumer_groups_prefix();
 std::optional<std::string> parse_consumer_group_key(std::string_view key);
 std::string mute_key(std::string_view group);
 std::optional<std::string> parse_mute_key(std::string_view key);
+std::string losses_key(std::string_view group);
+std::string all_losses_prefix();
+std::optional<std::string> parse_losses_key(std::string_view key);
 std::string share_group_key(std::string_view queue);
 std::string share_groups_prefix();
 std::optional<std::string> parse_share_group_key(std::string_view key);
@@ -65,5 +76,8 @@ std::string encode_consumer(const StoredConsumer& member);
 Result<StoredConsumerGroup> decode_consumer_group(std::string_view value);
 /// `key` has the member's id. Errors: malformed.
 Result<StoredConsumer> decode_consumer(std::string_view key, std::string_view value);
+std::string encode_losses(const StoredLosses& losses);
+/// Errors: malformed.
+Result<StoredLosses> decode_losses(std::string_view value);
 
 }  // namespace sluice::broker

@@ -65,6 +65,10 @@ GroupCoordinator::GroupCoordinator(GroupsOfShard& shard, Replica& replica, const
       raft_group_(replica.group()),
       records_(partition.latest),
       writer_(shard.context, replica, partition.state.id()),
+      losses_(std::make_shared<GroupLosses>(shard.context,
+                                            [this](const std::string& group, std::optional<std::string> value) {
+                                              store_losses(group, std::move(value));
+                                            })),
       deadlines_(
           shard.context.clock,
           [this](const Deadline& deadline) {
@@ -108,6 +112,10 @@ void GroupCoordinator::load() {
     return true;
   });
   for (const std::string& group : with_members) find(group);
+  records_->for_each(all_losses_prefix(), "", [this](std::string_view key, const LatestRecord& record) {
+    if (const auto group = parse_losses_key(key)) losses_->restore(*group, record.value);
+    return true;
+  });
 }
 
 void GroupCoordinator::stop(const Error& why) {

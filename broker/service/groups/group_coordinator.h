@@ -145,7 +145,7 @@ class GroupCoordinator final : private GroupHost {
   void note(std::string_view group, MemberEvent event) override;
   GroupHost& host() { return *this; }
 
-  /// Builds the groups that have members, because their clocks have to run.
+  /// Builds the groups that have members, because their clocks have to run, and reads the losses.
   void load();
   void load_self_assigned();
   /// nullptr: it does not exist, or has only positions.
@@ -184,6 +184,7 @@ class GroupCoordinator final : private GroupHost {
   std::optional<Error> may_commit(const CommitRequest& request);
   void note_self_assigned(const CommitRequest& request, const ConnectionWatch& connection);
   void check_for_losses(const CommitRequest& request);
+  void store_losses(const std::string& group, std::optional<std::string> value);
   std::optional<CommittedOffset> committed(std::string_view group, std::string_view topic,
                                            PartitionIndex partition) const;
   /// Whether a position belongs to the topic that has this name now.
@@ -207,7 +208,7 @@ class GroupCoordinator final : private GroupHost {
   RowWriter writer_;
   Groups groups_;
   MemberHistory history_;
-  const std::shared_ptr<GroupLosses> losses_ = std::make_shared<GroupLosses>(shard_.context);
+  const std::shared_ptr<GroupLosses> losses_;
   std::map<std::string, Expelled, std::less<>> expelled_;           ///< by group
   std::map<std::string, Skip> skips_;                               ///< by the keys of their positions
   std::map<std::string, SelfAssigned, std::less<>> self_assigned_;  ///< by group; see GroupFacts

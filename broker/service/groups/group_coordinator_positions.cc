@@ -218,6 +218,12 @@ void GroupCoordinator::check_for_losses(const CommitRequest& request) {
   losses_->check(request.group, request.generation >= 0, std::move(advances));
 }
 
+/// If the write fails, the record of the group's next loss has the whole sum.
+void GroupCoordinator::store_losses(const std::string& group, std::optional<std::string> value) {
+  if (stopped_ || !stores_warnings()) return;
+  writer_.write(RowWriter::Kind::positions, {{losses_key(group), std::move(value)}}, [](const Result<void>&) {});
+}
+
 void GroupCoordinator::commit(const CommitRequest& request, UniqueFunction<void(CommitReply)> done,
                               std::string_view client_id, const ConnectionWatch& connection) {
   if (request.generation < 0 && is_expelled(request.group, client_id))
@@ -317,6 +323,9 @@ bool GroupCoordinator::expire_some() {
       expire_group(*consumers, key, now, rows);
     } else if (const auto muted = parse_mute_key(key)) {
       if (!has_offsets(*muted) && find(*muted) == nullptr) rows.push_back({std::string(key), std::nullopt});
+    } else if (const auto gone = parse_losses_key(key); gone && !has_offsets(*gone) && find(*gone) == nullptr) {
+      losses_->forget(*gone);
+      rows.push_back({std::string(key), std::nullopt});
     }
     return ++looked < kExpiredAtOnce;
   });

@@ -241,6 +241,7 @@ void GroupCoordinator::remove(const std::string& group, UniqueFunction<void(Resu
       rows.push_back({std::move(key), std::nullopt});
   if (rows.empty()) return done(fail(shares_->refusal(group).value_or(no_group(group))));
   if (records_->find(mute_key(group))) rows.push_back({mute_key(group), std::nullopt});
+  if (losses_->total(group) > 0 && stores_warnings()) rows.push_back({losses_key(group), std::nullopt});
   for (const CoordinatorRow& row : rows) skips_.erase(row.key);
   expelled_.erase(group);
   self_assigned_.erase(group);

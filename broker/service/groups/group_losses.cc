@@ -9,42 +9,54 @@ namespace sluice::broker {
 namespace {
 
 constexpr std::size_t kMostLossChecks = 256, kMostGroupsWithLosses = 100, kMostCountedPositions = 1'000;
-constexpr Nanos kLossIsRecentFor = std::chrono::hours(1);
+constexpr Millis kLossIsRecentFor = std::chrono::hours(1);
 constexpr Millis kLossCheckLimit{1'000};
 
 }  // namespace
 
+void GroupLosses::restore(const std::string& group, std::string_view value) {
+  const auto stored = decode_losses(value);
+  if (!stored || groups_.size() == kMostGroupsWithLosses) return;
+  const Millis age = std::clamp(context_.cluster_time() - Millis(stored->latest_ms), Millis(0), kLossIsRecentFor);
+  groups_[group] = {stored->total, {stored->recent, stored->topic}, context_.clock.steady() + kLossIsRecentFor - age};
+}
+
 void GroupLosses::check(const std::string& group, bool by_member, std::vector<Advance> advances) {
   Advances asked;
   for (Advance& advance : advances) {
+    advance.committed_ms = context_.cluster_time().count();
     if (!by_member) advance.to = advance.to.plus(-1);  // a tool accepts a loss by a reset to the start
     if (checks_ >= kMostLossChecks)
       postpone(group, advance);
     else
       asked.emplace_back(group, advance);
   }
-  ask(std::move(asked));
+  ask(std::move(asked), false);
 }
 
-void GroupLosses::ask(Advances advances) {
+void GroupLosses::ask(Advances advances, bool are_postponed) {
   if (advances.empty()) return;
   ++checks_;
   std::vector<WantedLog> logs;
   logs.reserve(advances.size());
   for (const auto& [group, advance] : advances) logs.push_back(advance.log);
-  ask_log_figures(context_, std::move(logs), {.limit = kLossCheckLimit, .also_unserved = true},
-                  [this, weak = weak_from_this(), advances = std::move(advances)](const std::vector<LogFigures>& told) {
-                    if (weak.expired()) return;
-                    --checks_;
-                    for (std::size_t nth = 0; nth < told.size(); ++nth) {
-                      const auto& [group, advance] = advances[nth];
-                      // A consumer below the start still has records in its buffer.
-                      if (told[nth].error)
-                        postpone(group, advance);
-                      else if (advance.to >= told[nth].start)
-                        count(group, advance, told[nth].start.plus(-told[nth].aborted_before_start));
-                    }
-                  });
+  auto take = [this, weak = weak_from_this(), are_postponed,
+               advances = std::move(advances)](const std::vector<LogFigures>& told) {
+    if (weak.expired()) return;
+    --checks_;
+    for (std::size_t nth = 0; nth < told.size(); ++nth) {
+      const auto& [group, advance] = advances[nth];
+      const LogFigures& log = told[nth];
+      // Then the records may have been deleted because the group had committed them.
+      const bool has_moved_since = are_postponed && log.start_moved_ms >= advance.committed_ms;
+      // A consumer below the start still has records in its buffer.
+      if (log.error)
+        postpone(group, advance);
+      else if (advance.to >= log.start && !has_moved_since)
+        count(group, advance, log.start.plus(-log.aborted_before_start));
+    }
+  };
+  ask_log_figures(context_, std::move(logs), {.limit = kLossCheckLimit, .also_unserved = true}, std::move(take));
 }
 
 void GroupLosses::postpone(const std::string& group, const Advance& advance) {
@@ -52,6 +64,7 @@ void GroupLosses::postpone(const std::string& group, const Advance& advance) {
   Advance& all = postponed_.try_emplace(Position(group, advance.log.id), advance).first->second;
   all.from = std::min(all.from, advance.from);
   all.to = std::max(all.to, advance.to);
+  all.committed_ms = std::min(all.committed_ms, advance.committed_ms);
   if (!retry_.is_set()) retry_.set(kLossCheckLimit);
 }
 
@@ -61,7 +74,7 @@ void GroupLosses::ask_postponed() {
   asked.reserve(postponed_.size());
   for (const auto& [position, advance] : postponed_) asked.emplace_back(position.first, advance);
   postponed_.clear();
-  ask(std::move(asked));
+  ask(std::move(asked), true);
 }
 
 void GroupLosses::count(const std::string& group, const Advance& advance, Offset start) {
@@ -72,12 +85,16 @@ void GroupLosses::count(const std::string& group, const Advance& advance, Offset
   const Offset from = std::max(advance.from, counted);
   if (from >= start) return;
   counted = start;
-  if (groups_.size() == kMostGroupsWithLosses && !groups_.contains(group))
-    groups_.erase(std::ranges::min_element(groups_, {}, [](const auto& one) { return one.second.recent_until; }));
+  if (groups_.size() == kMostGroupsWithLosses && !groups_.contains(group)) {
+    const auto oldest = std::ranges::min_element(groups_, {}, [](const auto& one) { return one.second.recent_until; });
+    store_(oldest->first, std::nullopt);
+    groups_.erase(oldest);
+  }
   const auto records = static_cast<std::uint64_t>(start.value - from.value);
   const SteadyTime now = context_.clock.steady();
   OfGroup& own = groups_[group];
   own = {own.total + records, {recent(group).records + records, topic->name}, now + kLossIsRecentFor};
+  store_(group, encode_losses({own.total, own.recent.records, topic->name, context_.cluster_time().count()}));
   if (lines_.take(now))
     log_warn(
         "group {:?} may have missed the offsets {} to {} in partition {} of topic '{}': they were deleted before its "

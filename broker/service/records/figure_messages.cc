@@ -60,6 +60,7 @@ std::string encode_logs_answer(std::span<const LogFigures> logs) {
     told.set_term(log.term.value);
     told.set_has_gaps(log.has_gaps);
     told.set_aborted_before_start(log.aborted_before_start);
+    told.set_start_moved_ms(log.start_moved_ms);
     if (!log.oldest) continue;
     pb::LogsAnswer::Transaction& oldest = *told.mutable_oldest();
     oldest.set_producer(log.oldest->producer.id.value);
@@ -96,7 +97,8 @@ Result<std::vector<LogFigures>> decode_logs_answer(std::string_view bytes, std::
                     .term = Term(told.term()),
                     .told_by = sender,
                     .has_gaps = told.has_gaps(),
-                    .aborted_before_start = told.aborted_before_start()});
+                    .aborted_before_start = told.aborted_before_start(),
+                    .start_moved_ms = told.start_moved_ms()});
     if (const pb::LogsAnswer::Transaction& oldest = told.oldest(); told.has_oldest())
       logs.back().oldest = OpenTransaction{{ProducerId(oldest.producer()), static_cast<std::int16_t>(oldest.epoch())},
                                            Offset(oldest.first_offset()),

@@ -51,7 +51,8 @@ LogFigures figures_in_replica(Shard& shard, Replica& replica, const WantedLog& l
           .transaction_start = log.producer.value < 0 ? Offset(-1) : transaction_start_of(state, log.producer),
           .term = replica.leadership().term,
           .has_gaps = partition->has_gaps(),
-          .aborted_before_start = state.aborted_before_start()};
+          .aborted_before_start = state.aborted_before_start(),
+          .start_moved_ms = partition->start_moved_ms};
 }
 
 }  // namespace

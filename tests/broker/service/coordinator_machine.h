@@ -37,6 +37,7 @@ class CoordinatorMachine {
   sim::SimScheduler& scheduler() { return machine_.scheduler; }
   SteadyTime now() const { return machine_.scheduler.now(); }
   void run(Millis time) { machine_.run(time); }
+  void apply(Command command) { CHECK(machine_.command(std::move(command))); }
   /// Each later write of the journal takes this much longer.
   void stall(Millis time) { machine_.store.stall("journal", time); }
   /// Moves the wall clock. The group's own time follows with the next record.

@@ -365,6 +365,43 @@ TEST_F(GroupCoordinatorTest, TheFailureOfTheLastMemberIsKnownUntilTheNextOneJoin
   EXPECT_FALSE(has_failed("new"));
 }
 
+TEST_F(GroupCoordinatorTest, ANewCoordinatorKnowsTheSkippedRecordsUntilTheirGroupEnds) {
+  make();
+  const PartitionId log{CoordinatorMachine::topic_id("t"), PartitionIndex(0)};
+  machine->apply(CreatePartitionCommand{log, LeaderEpoch(0), {}, Offset(50)});
+  const auto recent = [&] { return machine->groups().describe("g").facts.loss.records; };
+  const auto totals = [&] {
+    std::string told;
+    for (const GroupSigns& one : machine->groups().lags({}).signs)
+      if (one.missed_total > 0) told += std::to_string(one.missed_total) + " ";
+    return told;
+  };
+  for (const char* const group : {"g", "old"})
+    for (const std::int64_t offset : {10, 60}) commit(commit_of(group, 0, offset));
+  machine->run(Millis(100));
+  machine->skip(std::chrono::minutes(59));
+  machine->crash();
+  EXPECT_EQ(recent(), 40U);
+  machine->run(std::chrono::minutes(1));
+  EXPECT_EQ(recent(), 0U);
+  EXPECT_EQ(totals(), "40 40 ");
+
+  EXPECT_TRUE(machine->answer_to<Result<void>>([&](auto done) { machine->groups().remove("g", std::move(done)); }));
+  commit(commit_of("g", 0, 60));
+  machine->crash();
+  EXPECT_EQ(totals(), "40 ");
+
+  machine->skip(8 * kDay);
+  commit(commit_of("g", 0, 61));
+  for (int pass = 0; pass < 2; ++pass) {  // the positions go first
+    EXPECT_FALSE(machine->groups().expire_some());
+    machine->run(Millis(100));
+  }
+  commit(commit_of("old", 0, 60));
+  machine->crash();
+  EXPECT_EQ(totals(), "");
+}
+
 TEST_F(GroupCoordinatorTest, OutlivesItsReplica) {
   make();
   Shard& shard = *machine->context().shard;

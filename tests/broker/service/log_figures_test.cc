@@ -44,12 +44,16 @@ class LogFiguresTest : public ::testing::Test, private Peers {
       all += (one.error ? std::string(errc_name(one.error->code)) : std::to_string(one.end.value)) + " ";
     return all;
   }
+  std::shared_ptr<GroupLosses> make_losses() {
+    return std::make_shared<GroupLosses>(context, [](const std::string&, const std::optional<std::string>&) {});
+  }
 
   CoordinatorMachine machine;
   ServiceContext& context = machine.context();
   std::size_t questions = 0;
   NodeId silent = {};
   Offset start{0};
+  std::int64_t start_moved_ms = 0;
 
  private:
   void ask(NodeId node, RaftGroupId, SharedBytes bytes, UniqueFunction<void(Result<SharedBytes>)> done) override {
@@ -62,6 +66,7 @@ class LogFiguresTest : public ::testing::Test, private Peers {
     std::vector<LogFigures> told;
     for (const WantedLog& log : asked->logs)
       told.push_back({std::nullopt, start, Offset(log.id.index.value), Offset(0), Offset(0)});
+    for (LogFigures& one : told) one.start_moved_ms = start_moved_ms;
     pb::Answer answer;
     answer.set_body(encode_logs_answer(told));
     done(SharedBytes::copy_of(as_bytes(answer.SerializeAsString())));
@@ -98,7 +103,7 @@ TEST_F(LogFiguresTest, ACheckForMissedRecordsWaitsForRoomAndForAnAnswer) {
   form(6);
   start = Offset(10);
   silent = NodeId(3);
-  const auto losses = std::make_shared<GroupLosses>(context);
+  const auto losses = make_losses();
   const std::vector<WantedLog> logs = lacked(400);
   for (std::size_t nth = 100; nth < logs.size(); ++nth) losses->check("g", true, {{logs[nth], Offset(0), Offset(10)}});
   losses->check("reset", false, {{logs.back(), Offset(0), Offset(10)}});
@@ -111,6 +116,39 @@ TEST_F(LogFiguresTest, ACheckForMissedRecordsWaitsForRoomAndForAnAnswer) {
   questions = 0;
   machine.run(Millis(5'000));
   EXPECT_EQ(questions, 0U);
+}
+
+TEST_F(LogFiguresTest, APostponedCheckLeavesOutRecordsThatWereDeletedAfterTheirCommit) {
+  machine.set_topic("t", 1);
+  form(6);
+  silent = NodeId(3);
+  const auto losses = make_losses();
+  const WantedLog log = lacked(12).back();
+  losses->check("before", true, {{log, Offset(0), Offset(10)}});
+  machine.run(Millis(2'000));
+  start = Offset(10);
+  start_moved_ms = context.cluster_time().count();
+  machine.run(Millis(2'000));
+  losses->check("before", true, {{log, Offset(10), Offset(11)}});
+  losses->check("after", true, {{log, Offset(0), Offset(10)}});
+  silent = NodeId();
+  machine.run(Millis(5'000));
+  EXPECT_EQ(losses->total("before"), 0U);
+  EXPECT_EQ(losses->total("after"), 10U);
+}
+
+TEST_F(LogFiguresTest, AReplicaTellsWhenItsStartMoved) {
+  const WantedLog log{ShardMachine::kGroup, CoordinatorMachine::partition()};
+  machine.set_topic("t", 1);
+  CommitRequest request;
+  request.group = "g";
+  request.parts = {{"t", PartitionIndex(0), Offset(1), LeaderEpoch(-1), {}}};
+  machine.answer_to<CommitReply>([&](auto done) { machine.groups().commit(request, std::move(done)); });
+  EXPECT_EQ(figures({log}).at(0).start_moved_ms, 0);
+  machine.run(Millis(1'000));
+  const std::int64_t before_ms = context.cluster_time().count();
+  machine.apply(AdvanceStartCommand{log.id, Offset(1)});
+  EXPECT_GE(figures({log}).at(0).start_moved_ms, before_ms);
 }
 
 TEST_F(LogFiguresTest, AHandOverIsBridged) {
