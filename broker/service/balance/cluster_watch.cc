@@ -33,6 +33,8 @@ bool ClusterWatch::look(SteadyTime now) {
     }
     const auto [watched, is_new] = nodes_.try_emplace(id);
     if (is_new || !view_.is_down(id)) watched->second.heard_at = now;
+    if (is_new) watched->second.earlier = EarlierSilence();
+    if (!view_.is_down(id)) watched->second.earlier.reset();
     // It may come back from a restart, which only a new report tells.
     if (view_.is_down(id)) watched->second.usage.reset();
     seen.insert(seen.end(), {view_.is_down(id), view_.faults(id).can_write(), has_no_handicap(view_.faults(id))});
@@ -51,10 +53,30 @@ void ClusterWatch::take_report(NodeId node, pb::NodeUsage usage, SteadyTime now)
   const auto watched = nodes_.find(node);
   if (watched == nodes_.end()) return;
   for (const std::int32_t id : usage.hears())
-    if (const auto heard = nodes_.find(NodeId(id)); heard != nodes_.end()) heard->second.heard_at = now;
+    if (const auto heard = nodes_.find(NodeId(id)); heard != nodes_.end()) {
+      heard->second.heard_at = now;
+      heard->second.earlier.reset();
+    }
+  for (const pb::NodeUsage::Silence& told : usage.silences()) take_silence(node, told, now);
   if (!watched->second.usage) watched->second.shunned_until = {};  // it is back
   watched->second.usage = std::move(usage);
   watched->second.reported_at = now;
+}
+
+/// A silence begins when the last node has lost its link, but not before somebody has watched without a break.
+/// The delay of a report only shortens it.
+void ClusterWatch::take_silence(NodeId from, const pb::NodeUsage::Silence& told, SteadyTime now) {
+  const auto found = nodes_.find(NodeId(told.node()));
+  if (found == nodes_.end()) return;
+  Watched& silent = found->second;
+  if (!silent.earlier) return;
+  EarlierSilence& earlier = *silent.earlier;
+  earlier.told_by.insert(from);
+  earlier.watched_from = std::min<SteadyTime>(earlier.watched_from, now - Millis(told.watched_ms()));
+  if (told.has_unheard_ms()) earlier.heard_at = std::max<SteadyTime>(earlier.heard_at, now - Millis(told.unheard_ms()));
+  const auto has_told = [&](const auto& live) { return earlier.told_by.contains(live.first); };
+  if (std::ranges::all_of(view_.nodes(), has_told)) silent.heard_at = std::min(silent.heard_at, earlier.watched_from);
+  silent.heard_at = std::max(silent.heard_at, earlier.heard_at);
 }
 
 void ClusterWatch::shun(NodeId node, SteadyTime now) {

@@ -1,12 +1,13 @@
 // Turns the view and the nodes' reports into the planner's facts. It times silent nodes and moves without progress.
 //
-// Invariant: it lives for one term of the controller, so a new controller counts all times anew. Only a
-// replacement that has begun goes on.
+// Invariant: it lives for one term of the controller, so a new controller times moves anew. A replacement that has
+// begun goes on. A silence counts from before the term only when all live nodes have reported it.
 // Owner: BalanceLoop. Thread safety: the shard's thread.
 #pragma once
 
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "broker/core/balance/balance_report.h"
@@ -38,9 +39,16 @@ class ClusterWatch {
   bool sees_silence(SteadyTime now) const;
 
  private:
+  /// What the reports say of a node that has been silent since before this term.
+  struct EarlierSilence {
+    std::set<NodeId> told_by;
+    SteadyTime heard_at = SteadyTime::min();      ///< the latest of all reports
+    SteadyTime watched_from = SteadyTime::max();  ///< the earliest
+  };
   struct Watched {
     std::optional<pb::NodeUsage> usage;
     SteadyTime reported_at{0}, heard_at{0}, shunned_until{0};
+    std::optional<EarlierSilence> earlier;
   };
   struct Progress {
     std::vector<NodeId> incoming;
@@ -49,6 +57,7 @@ class ClusterWatch {
     std::optional<SteadyTime> leaderless_since = {};
     std::map<NodeId, MoveProgress> replicas = {};  ///< the incoming ones
   };
+  void take_silence(NodeId from, const pb::NodeUsage::Silence& told, SteadyTime now);
   ClusterFacts::Node node_facts(const NodeInfo& row, SteadyTime now);
   void explain_silence(BalanceReport& report, SteadyTime now) const;
   void add_usage(ClusterFacts& facts);

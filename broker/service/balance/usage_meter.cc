@@ -6,6 +6,7 @@
 #include <cmath>
 #include <utility>
 
+#include "broker/service/cluster/members.h"
 #include "broker/service/cluster/peers.h"
 #include "broker/shard/shard.h"
 
@@ -20,6 +21,10 @@ constexpr Nanos kMemoryCountsAsBusyFor = std::chrono::minutes(1);
 /// An exponential average of bytes a second, after `bytes` more in the time `passed`.
 double averaged_load(double before, std::uint64_t bytes, FloatSeconds passed, FloatSeconds over) {
   return before - std::expm1(-passed / over) * (static_cast<double>(bytes) / passed.count() - before);
+}
+
+std::uint32_t reported_ms(Nanos time) {
+  return static_cast<std::uint32_t>(std::min<std::int64_t>(time / Millis(1), UINT32_MAX));
 }
 
 /// Finds the partition that has more than half of a sum.
@@ -101,10 +106,17 @@ void UsageMeter::describe_node(pb::NodeUsage& usage) const {
     usage.set_free_bytes(disk->free_bytes);
     usage.set_used_bytes(disk->total_bytes - std::min(disk->total_bytes, disk->free_bytes + disk->reserved_bytes));
   }
-  const Millis uptime = std::chrono::duration_cast<Millis>(context_.clock.steady() - started_at_);
-  usage.set_uptime_ms(static_cast<std::uint32_t>(std::min<std::int64_t>(uptime.count(), UINT32_MAX)));
+  usage.set_uptime_ms(reported_ms(context_.clock.steady() - started_at_));
   for (const auto& [id, row] : context_.view.nodes())
     if (context_.nodes != nullptr && context_.nodes->reachable(id, kControllerGroup)) usage.add_hears(id.value);
+  for (const NodeId id : context_.view.down()) {
+    const auto silence = context_.service<Members>().silences().of(id);
+    if (!silence) continue;
+    pb::NodeUsage::Silence& told = *usage.add_silences();
+    told.set_node(id.value);
+    told.set_watched_ms(reported_ms(silence->watched));
+    if (silence->unheard) told.set_unheard_ms(reported_ms(*silence->unheard));
+  }
 }
 
 }  // namespace sluice::broker

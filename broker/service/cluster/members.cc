@@ -207,12 +207,14 @@ void Members::look_at_growth() {
 void Members::look_at_nodes() {
   const SteadyTime now = context_.clock.steady();
   const NodeId self = context_.options.node;
+  silences_.begin_look(now, context_.view.is_cut_off());
   for (const auto& [id, peer] : peers_) {
     const bool reachable = id == self || context_.nodes->reachable(id, kControllerGroup);
     Contact& contact = contacts_.try_emplace(id, Contact{now}).first->second;
     if (reachable) contact.reached = now;
     contact.had_link |= reachable;
     const bool down = !reachable && (now - contact.reached >= kDownAfter || context_.view.is_down(id));
+    if (!down) silences_.see_up(id, contact.had_link);
     if (down != context_.view.is_down(id)) tell_(id, down);
     const bool is_missed = down && (contact.had_link || now - contact.reached >= kFirstLinkWithin);
     if (peer.removed || std::exchange(contact.is_logged_down, is_missed) == is_missed) continue;

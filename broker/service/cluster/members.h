@@ -13,6 +13,7 @@
 
 #include "broker/core/cluster/lasting_faults.h"
 #include "broker/core/cluster/node_changes.h"
+#include "broker/core/cluster/silences.h"
 #include "broker/service/cluster/fault_reports.h"
 #include "broker/service/cluster/leaders.h"
 #include "broker/service/cluster/shard_links.h"
@@ -64,6 +65,7 @@ class Members final : public PeerService {
 
   // ---- On the controller's shard ----
 
+  const Silences& silences() const { return silences_; }
   /// Writes this node's addresses into its row. In a new cluster it also adds `_cluster` as a topic that clients can
   /// read. A member tries until that is done, so only a single node gets an error.
   void announce(const NodeInfo& self, Done done);
@@ -135,6 +137,7 @@ class Members final : public PeerService {
   UniqueFunction<void(NodeId, bool)> tell_;
   FaultReports faults_{context_};
   LastingFaults lasting_;
+  Silences silences_;
   const std::unique_ptr<Steering> steering_;
   MemberSeams seams_;
   std::unique_ptr<OwnReplicas> replicas_;  ///< from connect() on

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "broker/core/balance/cluster_plan.h"
+#include "broker/core/cluster/silences.h"
 #include "broker/service/balance/balance_codec.h"
 
 namespace sluice::broker {
@@ -50,6 +51,69 @@ TEST_F(WatchedCluster, ANodeIsDeadWhenNobodyHasHeardIt) {
   patient.look(0s);
   EXPECT_FALSE(successor.facts(39min).nodes[2].dead);
   EXPECT_FALSE(patient.facts(39min).nodes[2].dead);
+}
+
+/// Node 3 is down when a new controller begins, at 20 min.
+class WatchOfNewController : public WatchedCluster {
+ protected:
+  WatchOfNewController() {
+    view_.set_down(NodeId(3), true, 0s);
+    successor_.look(20min);
+  }
+  void misses(int node, Millis watched, std::optional<Millis> unheard) {
+    pb::NodeUsage usage;
+    pb::NodeUsage::Silence& told = *usage.add_silences();
+    told.set_node(3);
+    told.set_watched_ms(static_cast<std::uint32_t>(watched.count()));
+    if (unheard) told.set_unheard_ms(static_cast<std::uint32_t>(unheard->count()));
+    successor_.take_report(NodeId(node), usage, 20min);
+  }
+  bool dies_at(SteadyTime time) {
+    return !successor_.facts(time - 1ms).nodes[2].dead && successor_.facts(time).nodes[2].dead;
+  }
+  ClusterWatch successor_{view_, NodeId(1), {}, 20min};
+};
+
+TEST_F(WatchOfNewController, ContinuesFromTheLatestContactWhenAllNodesHaveReported) {
+  misses(1, 12min, 12min);
+  misses(2, 1min, std::nullopt);  // it has restarted
+  successor_.take_report(NodeId(4), {}, 20min);
+  EXPECT_TRUE(dies_at(35min)) << "node 4 may have heard it just now";
+  misses(4, 1min, 10min);
+  EXPECT_TRUE(dies_at(25min));
+}
+
+TEST_F(WatchOfNewController, CountsNoTimeInWhichNobodyWatched) {
+  misses(1, 1min, 19min);
+  misses(2, 2min, std::nullopt);
+  misses(4, 0min, 19min);
+  EXPECT_TRUE(dies_at(33min));
+}
+
+TEST_F(WatchOfNewController, IgnoresOldSilencesOnceTheNodeIsHeard) {
+  pb::NodeUsage usage;
+  usage.add_hears(3);
+  successor_.take_report(NodeId(2), usage, 20min);
+  for (const int node : {1, 2, 4}) misses(node, 19min, 19min);
+  EXPECT_TRUE(dies_at(35min));
+}
+
+TEST(Silences, TheWatchBeginsAnewAfterAPauseOrWithoutAMajority) {
+  Silences silences;
+  const auto watched_at = [&](SteadyTime now, bool is_cut_off = false) {
+    silences.begin_look(now, is_cut_off);
+    return silences.of(NodeId(2)).value().watched;
+  };
+  silences.begin_look(1s, false);
+  silences.see_up(NodeId(2), true);
+  silences.see_up(NodeId(3), false);
+  EXPECT_FALSE(silences.of(NodeId(2)));
+  EXPECT_EQ(watched_at(2s), 1s);
+  EXPECT_EQ(watched_at(3s, true), 0s);
+  EXPECT_EQ(watched_at(4s), 1s);
+  EXPECT_EQ(watched_at(60s), 0s);
+  EXPECT_EQ(silences.of(NodeId(2)).value().unheard, Nanos(59s));
+  EXPECT_FALSE(silences.of(NodeId(3)).value().unheard);
 }
 
 TEST_F(WatchedCluster, AReplacementOutlivesItsControllerUntilTheNodeIsHeard) {

@@ -142,6 +142,31 @@ TEST_F(ScaleScenario, ARollingRestartMovesNoData) {
   for (const auto& [group, row] : rows()) EXPECT_EQ(row.moved_ms, before[group].moved_ms) << group.value;
 }
 
+TEST_F(ScaleScenario, ANewControllerContinuesTheCountdownOfADeadNode) {
+  settings_.cluster_replace_after_ms = 20'000;
+  form(5);
+  ASSERT_EQ(violation_, "");
+  Machine& controller = *leader_of(kControllerGroup);
+  const std::vector<NodeId> nodes = rows()[kGroup].members;
+  Machine& dead = *machine_of(nodes[0] == controller.id() ? nodes[1] : nodes[0]);
+  const auto is_replaced = [&] {
+    return std::ranges::any_of(rows(), [&](const auto& one) {
+      return one.first != kControllerGroup && one.second.reason == MoveReason::dead_node &&
+             one.second.from == dead.id();
+    });
+  };
+  die(dead);
+  run_for(12s);
+  die(controller);
+  run_for(2s);
+  controller.boot();
+  run_for(5'900ms);
+  EXPECT_FALSE(is_replaced());
+  run_for(3s);
+  EXPECT_TRUE(is_replaced());
+  EXPECT_EQ(violation_, "");
+}
+
 TEST_F(ScaleScenario, ALeaderHandsOverIfItsDiskHangsUnderAChangeOfMembers) {
   form(4);
   pause_balancer(true);
