@@ -51,6 +51,8 @@ inline constexpr std::uint32_t kLevelOfSpooledKeys = 3;
 inline constexpr std::uint32_t kLevelOfGrowthFences = 3;
 /// From this level on, a write of routes also changes a row of the broker, which older nodes would take for a session.
 inline constexpr std::uint32_t kLevelOfRouteTurns = 3;
+/// From this level on, a route or a webhook keeps its author when the session that has locked its key ends.
+inline constexpr std::uint32_t kLevelOfKeptAuthors = 3;
 /// From this level on, `_auth` may have the rows that is_wide_issuer_row() names.
 inline constexpr std::uint32_t kLevelOfWideIssuers = 3;
 /// From this level on, journals may have carried entries.

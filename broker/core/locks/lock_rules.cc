@@ -7,6 +7,8 @@
 #include <map>
 #include <utility>
 
+#include "protocol/gateway/item_key.h"
+
 namespace sluice::broker {
 namespace {
 
@@ -50,8 +52,8 @@ class LockPlanner {
   Result<void> take_tree(const Step& step);
   Result<void> show(std::string_view key, bool is_read = false);
   RowAttributes attributes(std::string_view reason) const;
-  void put(std::string_view key, const std::string& value, std::uint64_t flags, const Hold& hold,
-           std::string_view reason);
+  RowAttributes attributes_of_release(std::string_view key, const TableRow& row, std::string_view reason) const;
+  void put(std::string_view key, const std::string& value, std::uint64_t flags, const Hold& hold, RowAttributes all);
   Result<void> set(const Step& step, const Hold& hold, std::string_view reason = {});
   Result<void> remove(std::string_view key);
   Result<void> lock(const Step& step);
@@ -150,11 +152,21 @@ RowAttributes LockPlanner::attributes(std::string_view reason) const {
   return all;
 }
 
+/// The author of a route answers for its target. Who ends a session has not written the value, and was not checked.
+RowAttributes LockPlanner::attributes_of_release(std::string_view key, const TableRow& row,
+                                                 std::string_view reason) const {
+  if (!request_.keeps_authors() || !gateway::ItemKey::parse(key)) return attributes(reason);
+  RowAttributes all;
+  for (const std::string_view name : {attribute::kBy, attribute::kFrom})
+    add_attribute(all, name, attribute_of(row.attributes, name));
+  add_attribute(all, attribute::kReason, reason);
+  return all;
+}
+
 void LockPlanner::put(std::string_view key, const std::string& value, std::uint64_t flags, const Hold& hold,
-                      std::string_view reason) {
+                      RowAttributes all) {
   const TableRow* const row = draft_.find(key);
   if (row != nullptr && row->value == value && flags_of(*row) == flags && holder_of(row) == hold.session) return;
-  RowAttributes all = attributes(reason);
   add_attribute(all, attribute::kSession, hold.session);
   if (hold.ephemeral) add_attribute(all, attribute::kEphemeral, "1");
   for (const auto& [name, number] : {std::pair(attribute::kFlags, flags), std::pair(attribute::kLockIndex, hold.index),
@@ -164,7 +176,7 @@ void LockPlanner::put(std::string_view key, const std::string& value, std::uint6
 }
 
 Result<void> LockPlanner::set(const Step& step, const Hold& hold, std::string_view reason) {
-  put(step.key(), step.value(), step.flags(), hold, reason);
+  put(step.key(), step.value(), step.flags(), hold, attributes(reason));
   return show(step.key());
 }
 
@@ -308,7 +320,7 @@ void LockPlanner::end(const std::string& id, const lock_pb::SessionRow& session,
     if (session.deletes())
       draft_.remove(key, attributes(reason));
     else
-      put(key, row->value, flags_of(*row), {lock_index_of(*row)}, reason);
+      put(key, row->value, flags_of(*row), {lock_index_of(*row)}, attributes_of_release(key, *row, reason));
     if (delay_ms != 0) bar(key, id, delay_ms);
   }
   if (!session.key().empty()) delay_ms != 0 ? bar(session.key(), id, delay_ms) : draft_.remove(bar_key(session.key()));

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "broker/core/cluster/levels.h"
 #include "broker/service/tables/row_checks.h"
 #include "broker/service/tables/shared_key_writes.h"
 #include "protocol/base/utf8.h"
@@ -153,6 +154,8 @@ void LockService::submit(lock_pb::LockRequest request, LockDone done) {
   const std::uint64_t token = context_.random.next();
   request.set_origin(context_.options.node.value);
   request.set_token(token);
+  const std::uint32_t level = context_.view.level();
+  request.set_keeps_authors(level == 0 ? !platform_.may_lag() : level >= kLevelOfKeptAuthors);
   outcomes_.emplace(token, std::nullopt);
   platform_.submit(
       {.table = std::string(kConfigTable), .writes = {}, .lock_request = request.SerializeAsString()},

@@ -1,5 +1,6 @@
 """The teams blog and billing share a gateway, whose user may reach the things of both. docs/internals/deputies.md has the list."""
 import base64
+import contextlib
 import json
 import shlex
 from concurrent.futures import ThreadPoolExecutor
@@ -181,6 +182,24 @@ class Teams(GatewayVerbs, GuardedGatewayTest):
             self.blog(f"gateway {kind} set blog.x --take-over", DENIED)
             self.verb(f"{kind} set blog.x --take-over")
         wait_until(lambda: not front.metric('problems{code="author_lacks_right"}'), "the problem ends")
+
+    def test_a_route_keeps_its_author_when_the_session_of_its_lock_ends(self):
+        def put(target, body=""):
+            answer = self.consul.ask("PUT", target, body)
+            self.assertEqual(answer.status, 200, answer.body)
+            return answer
+
+        self.local("auth allow blog --call billing")
+        put("/v1/agent/service/register", json.dumps({"Name": "blog", "Check": {"TTL": "1h", "Status": "passing"}}))
+        expiring, ended = (put("/v1/session/create", json.dumps(wanted)).json()["ID"] for wanted in ({"Checks": ["service:blog"]}, {}))
+        for name, session in (("x", expiring), ("y", ended)):
+            self.assertTrue(put(f"/v1/kv/sluice-gateway/route/blog.{name}?acquire={session}", public(f"/{name}", service="billing")).json())
+        put("/v1/agent/check/fail/service:blog")
+        with contextlib.closing(Api(self.node, self.user("anna --admin"))) as console:
+            console.post("session/end", id=ended)
+        wait_until(lambda: not any(key.get("Session") for key in self.consul.get("/v1/kv/sluice-gateway/route/blog.?recurse").json()), "both locks end")
+        self.local("auth forget blog --call billing")
+        self.assertEqual(self.problems(), ["no_gateway", "author_lacks_right", "author_lacks_right"])
 
     def test_an_author_from_an_outside_issuer_has_the_rights_of_its_roles(self):
         issuer = Issuer()
