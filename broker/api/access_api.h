@@ -110,6 +110,14 @@ class AccessApi {
     if (allows(caller, right, name)) return {};
     return fail(++denials > kMostExplainedDenials ? unexplained_denial(right) : deny(caller, right, name));
   }
+  /// The same for a topic that the request names by its id.
+  Result<void> require_by_id(const Caller& caller, Operation operation, std::string_view topic, const TopicId& id,
+                             std::size_t& denials) {
+    const Right right{Resource::topic, operation};
+    if (allows(caller, right, topic)) return {};
+    return fail(++denials > kMostExplainedDenials ? unexplained_denial(right)
+                                                  : deny(caller, right, name_in_denial(of(caller), topic, id)));
+  }
   Result<void> require_on_cluster(const Caller& caller, Operation operation) {
     return require(caller, {Resource::cluster, operation}, kClusterName);
   }
@@ -119,7 +127,7 @@ class AccessApi {
     if (!missing) return {};
     return fail(deny(caller, missing->right, missing->name, missing->is_prefix && table == kConfigTable));
   }
-  /// Records a denial, and returns its error. `is_prefix` is as in Denial::of().
+  /// Records a denial unless the caller only plans, and returns its error. `is_prefix` is as in Denial::of().
   virtual Error deny(const Caller& caller, Right right, std::string_view name, bool is_prefix = false) = 0;
   /// Records that a gateway has denied `user` an operation on a repository. Errors: unauthorized, invalid_argument.
   virtual Result<void> note_registry_denial(const Caller& gateway, const std::string& user, std::string_view operation,

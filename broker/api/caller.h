@@ -19,6 +19,7 @@ struct Caller {
   std::string address = {};                   ///< of the client
   std::string client_id = {};                 ///< the name that the client gives itself
   std::weak_ptr<const void> connection = {};  ///< expires when the client's connection ends
+  bool only_plans = false;                    ///< it asks the console's API for a plan, so its denials are not recorded
 
   /// The address without its port. `10.0.0.7:51234` and `[::ffff:10.0.0.7]:51234` are both 10.0.0.7.
   std::string_view host() const {

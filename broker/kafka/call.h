@@ -96,6 +96,9 @@ class KafkaCall {
   Result<void> require(Right right, std::string_view name) const {
     return broker().access().require(*caller_, right, name, denials_);
   }
+  Result<void> require_by_id(Operation operation, const TopicInfo& topic) const {
+    return broker().access().require_by_id(*caller_, operation, topic.name, topic.id, denials_);
+  }
   Result<void> require_on_cluster(Operation operation) const {
     return broker().access().require_on_cluster(*caller_, operation);
   }

@@ -98,6 +98,9 @@ class NativeCall {
   Result<void> require(Right right, std::string_view name) const {
     return broker().access().require(*caller_, right, name, denials_);
   }
+  Result<void> require_by_id(Operation operation, const TopicInfo& topic) const {
+    return broker().access().require_by_id(*caller_, operation, topic.name, topic.id, denials_);
+  }
   NativeContext& context() const { return *context_; }
   const native::Frame& frame() const { return frame_; }
   /// Keeps the connection and its parts alive. nullptr: it is gone.

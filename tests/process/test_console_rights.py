@@ -116,6 +116,15 @@ class ConsoleRights(RightsTest):
         self.assertEqual([[one["command"] for one in self.api(user).read("access", who="anna")["denials"]] for user in ("root", "anna", "bob")],
                          [[command], [command], []])
 
+    def test_a_refused_plan_is_no_denial(self):
+        self.users(anna=[])
+        anna = self.api("anna")
+        for plan, denials in ((True, []), (False, [TOPIC, NEW_TOPIC])):
+            for call, name in (("topic/delete", TOPIC), ("topics/create", NEW_TOPIC)):
+                status, answer = anna.call("POST", call, name=name, plan=plan)
+                self.assertEqual((status, "sluice auth allow anna" in answer["message"]), (FORBIDDEN, True), answer)
+            self.assertCountEqual([one.name for one in self.owner.ask("AUTH_STATUS")[0].denials], denials)
+
     def test_a_login_ends_with_its_user(self):
         self.users(anna=[])
         session = self.closing(Api(self.node, self.api("anna").post("login")["token"]))

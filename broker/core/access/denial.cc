@@ -139,6 +139,12 @@ Denial Denial::of(const Login& login, const Access& access, Right right, std::st
   return denial;
 }
 
+std::string name_in_denial(const Access& access, std::string_view topic, const TopicId& id) {
+  // This looks like a pattern, so the denial's command has the placeholder NAME.
+  return access.allows({Resource::topic, Operation::describe}, topic) ? std::string(topic)
+                                                                      : fmt::format("<id {}>", id.hex());
+}
+
 Error Denial::error() const {
   const auto repository = repository_in(right.resource, name);
   const std::string what = repository ? fmt::format("repository '{}'", *repository)

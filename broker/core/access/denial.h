@@ -6,6 +6,7 @@
 
 #include "broker/core/access/access.h"
 #include "broker/core/access/login.h"
+#include "protocol/base/ids.h"
 
 namespace sluice::broker {
 
@@ -20,6 +21,10 @@ struct Denial {
                    bool is_prefix = false);
   Error error() const;
 };
+
+/// The name in the denial of a topic that was asked for by its id. Users can read their own denials, so it is `<id HEX>`
+/// unless they may describe the topic.
+std::string name_in_denial(const Access& access, std::string_view topic, const TopicId& id);
 
 /// The code of an error about this type of resource.
 constexpr Errc unauthorized_on(Resource resource) {

@@ -95,6 +95,11 @@ HttpReply api_error(int status, std::string_view code, std::string_view message)
   return api_reply(error_json(code, message), status);
 }
 
+CallerPtr as_planner(Caller caller) {
+  caller.only_plans = true;
+  return std::make_shared<const Caller>(std::move(caller));
+}
+
 void ApiCall::reply(const JsonText& json, int status) { done(api_reply(json, status)); }
 void ApiCall::fail(const Error& error, std::string_view command) {
   if (error.code == Errc::unknown_topic) command = "sluice topic list";

@@ -16,11 +16,14 @@ namespace sluice::broker {
 
 inline constexpr Millis kApiLimit{15'000};
 
+/// A page offers every change to every user, so a refused plan is no sign of a client in trouble.
+CallerPtr as_planner(Caller caller);
+
 struct ApiCall {
   ApiCall(const HttpRequest& request, CallerPtr of, BrokerApi& broker_api, ConsoleApi& console_api,
           TableViews& table_views, Clock& time, HttpDone answer)
       : given(request),
-        caller(std::move(of)),
+        caller(request.method == "POST" && given.has_flag("plan") ? as_planner(*of) : std::move(of)),
         broker(broker_api),
         console(console_api),
         views(table_views),

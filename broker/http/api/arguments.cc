@@ -126,6 +126,11 @@ bool Arguments::flag(std::string_view name) {
   return choice(name, kFlags) == "true";
 }
 
+bool Arguments::has_flag(std::string_view name) const {
+  const auto found = given_->find(name);
+  return found != given_->end() && text_of(*found) == "true";
+}
+
 std::optional<std::int64_t> Arguments::optional_number(std::string_view name, std::int64_t least, std::int64_t most) {
   const auto text = optional_text(name);
   const auto number = text ? whole_number(*text) : std::nullopt;

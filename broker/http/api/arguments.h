@@ -28,6 +28,8 @@ class Arguments {
   /// The first choice is the default.
   std::string_view choice(std::string_view name, std::span<const std::string_view> choices);
   bool flag(std::string_view name);
+  /// Looks at a flag without making it known, so check() refuses it unless the handler reads it.
+  bool has_flag(std::string_view name) const;
   std::int64_t number(std::string_view name, std::int64_t least = 0, std::int64_t most = INT64_MAX);
   std::optional<std::int64_t> optional_number(std::string_view name, std::int64_t least = 0,
                                               std::int64_t most = INT64_MAX);

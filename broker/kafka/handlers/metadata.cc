@@ -94,8 +94,8 @@ kafka::MetadataResponseTopic answer_one(const kafka::MetadataRequestTopic& asked
     if (call.version() < kFirstTopicIdLookUp) return missing(asked, ErrorCode::invalid_request);
     const TopicInfo* topic = cluster.find(asked.topic_id);
     if (!is_there(topic)) return missing(asked, ErrorCode::unknown_topic_id);
-    return call.require(kDescribeTopic, topic->name) ? describe_topic(call, *topic)
-                                                     : missing(asked, ErrorCode::topic_authorization_failed);
+    return call.require_by_id(Operation::describe, *topic) ? describe_topic(call, *topic)
+                                                           : missing(asked, ErrorCode::topic_authorization_failed);
   }
   if (!call.require(kDescribeTopic, *asked.name)) return missing(asked, ErrorCode::topic_authorization_failed);
   if (const TopicInfo* topic = cluster.find(*asked.name); is_there(topic)) return describe_topic(call, *topic);

@@ -15,8 +15,7 @@ constexpr std::size_t kShareSessionWeight = 16;
 Result<void> check_share_partition(const KafkaCall& call, const PartitionId& partition) {
   const TopicInfo* const topic = call.cluster().find(partition.topic);
   if (topic == nullptr || topic->phase != TopicPhase::live) return fail(Errc::unknown_topic_id, "no topic has this id");
-  // A denial has the topic's name, which the caller may not know.
-  if (!call.require({Resource::topic, Operation::read}, topic->name))
+  if (!call.require_by_id(Operation::read, *topic))
     return fail(Errc::topic_unauthorized, "the user may not read this topic");
   if (partition.index.value < 0 || std::cmp_greater_equal(partition.index.value, topic->partitions.size()))
     return fail(Errc::unknown_topic, "the topic has no such partition");

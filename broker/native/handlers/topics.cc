@@ -161,7 +161,7 @@ static void describe_topic(NativeCallPtr call, bool has_caught_up) {
   const TopicInfo* const topic = ref->name.empty() ? cluster.find(ref->id) : cluster.find(ref->name);
   if (!ref->name.empty()) {
     if (auto visible = call->require(kSeeTopic, ref->name); !visible) return call->fail(visible.error(), ref->name);
-  } else if (topic != nullptr && !call->require(kSeeTopic, topic->name)) {
+  } else if (topic != nullptr && !call->require_by_id(Operation::describe, *topic)) {
     return call->fail(Errc::topic_unauthorized, "the caller may not describe the topic with this id");
   }
   if (topic == nullptr || topic->phase != TopicPhase::live) {

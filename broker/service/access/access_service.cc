@@ -90,7 +90,7 @@ Error AccessService::deny(const Caller& caller, Right right, std::string_view na
   if (const std::string_view objection = view().objection(caller.login, true); !objection.empty())
     return {unauthorized_on(right.resource), caller.login.principal().append(": ").append(objection)};
   const Denial denial = Denial::of(caller.login, of(caller), right, name, is_prefix);
-  node_->note_denial(denial, caller.address, context_.clock);
+  if (!caller.only_plans) node_->note_denial(denial, caller.address, context_.clock);
   return denial.error();
 }
 

@@ -67,6 +67,18 @@ class Replies(RightsTest):
             errors.append(refused.exception.error)
         self.assertEqual([(error.code, TOPIC in str(error)) for error in errors], [(UNAUTHORIZED, False)] * 6, errors)
 
+    def test_a_denial_by_id_names_the_topic_only_with_describe(self):
+        self.users(nobody=[], viewer=[allow("describe", "topic", TOPIC)])
+        for user in ("nobody", "viewer"):
+            self.kafka(user).ask("Metadata", [(self.topic_id, None)], False, False)
+            self.kafka(user).ask("DeleteTopics", [(None, self.topic_id)], 10_000)
+        self.assertRaises(NativeError, self.native("nobody").ask, "DESCRIBE_TOPIC", topic_id=self.topic_id)
+        told = [one for user in ("nobody", "viewer") for one in self.native(user).ask("AUTH_STATUS")[0].denials]
+        hidden = f"<id {self.topic_id.hex()}>"
+        self.assertCountEqual([(one.name, one.count, one.command) for one in told],
+                              [(hidden, 2, "sluice auth allow nobody --consume NAME"), (hidden, 1, "sluice auth allow nobody --own NAME"),
+                               (TOPIC, 1, f"sluice auth allow viewer --own {TOPIC}")])
+
     def test_delete_topics_by_id_names_the_topic_only_with_describe(self):
         self.users(nobody=[], viewer=[allow("describe", "topic", TOPIC)],
                    blind=[allow("delete", "topic", TOPIC), deny("describe", "topic", TOPIC)])
