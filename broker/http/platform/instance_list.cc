@@ -8,6 +8,7 @@
 #include <set>
 
 #include "broker/core/registry/catalog_nodes.h"
+#include "protocol/base/crc32c.h"
 
 namespace sluice::broker {
 namespace {
@@ -63,6 +64,16 @@ SeenNodes seen_nodes(const RegistryView& registry, const ClusterView& cluster, c
     for (const auto& [node, own] : registry.nodes())
       if (wanted(node)) nodes[node];
   return nodes;
+}
+
+/// No revision counts the brokers that are up, because each node has its own view of them. A checksum is equal on all
+/// nodes that agree, so a client may change its node. A single node has only itself, and adds nothing.
+std::uint64_t index_of_brokers(const ClusterView& cluster) {
+  if (cluster.node_rows().size() <= 1) return 0;
+  std::string all;
+  for (const auto& [id, node] : cluster.nodes())
+    all += fmt::format("{} {} {} {}\n", id.value, node.kafka_host, node.kafka_port, node.name);
+  return crc32c(as_bytes(all)) / 4;  // some clients keep the index in 31 bits
 }
 
 Query::Measure measure_list(const RegistryView& registry, const VisibleList& list) {
@@ -167,13 +178,18 @@ void answer_list(PlatformCall& call, InstanceList list) {
       list.add_node && (list.is_own_node || list.node == call.callers_node()) ? call.callers_node() : "";
   const auto shared = std::make_shared<const VisibleList>(
       VisibleList{std::move(list), call.sight(), std::move(*selection), std::move(callers_node)});
-  const auto measure = [&registry, shared](const TableView&) { return measure_list(registry, *shared); };
+  const bool shows_brokers = shared->prefix == instance_keys(kBrokersService);
+  const auto measure = [&registry, &cluster = call.cluster(), shared, shows_brokers](const TableView&) {
+    Query::Measure found = measure_list(registry, *shared);
+    if (shows_brokers && registry.service(kBrokersService) == nullptr) found.index += index_of_brokers(cluster);
+    return found;
+  };
   const auto render = [&registry, &cluster = call.cluster(), &views = call.views,
                        &datacenter = call.discovery.datacenter.name,
                        shared](const TableView&) { return render_list(*shared, registry, cluster, views, datacenter); };
   call.answer_blocking({fmt::format("{}list {:?} {:?} {:?} {} {}", shared->sight.id, shared->prefix,
                                     shared->node.value_or(""), shared->callers_node, shared->id, shared->selection.id),
-                        shared->prefix, measure, render, kDiscoveryTable, kNodeKeys});
+                        shared->prefix, measure, render, kDiscoveryTable, kNodeKeys, shows_brokers});
 }
 
 }  // namespace sluice::broker

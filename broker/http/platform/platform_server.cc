@@ -158,7 +158,7 @@ PlatformServer::PlatformServer(BrokerApi& broker, TableViews& views, Clock& cloc
       discovery_(std::move(discovery)),
       server_(std::make_unique<HttpServer>(
           clock, [this](const HttpRequest& request, HttpDone done) { receive(request, std::move(done)); }, settings)),
-      queries_(views, clock, random, server_->memory()) {}
+      queries_(broker, views, clock, random, server_->memory()) {}
 
 HttpStats PlatformServer::stats() const { return {stats_->apis, server_->session_count(), server_->evictions()}; }
 

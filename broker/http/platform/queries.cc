@@ -7,6 +7,8 @@
 #include <optional>
 #include <utility>
 
+#include "broker/api/broker_api.h"
+
 namespace sluice::broker {
 namespace {
 constexpr Millis kMajorityReview{100};
@@ -62,6 +64,9 @@ class Queries::Group : public std::enable_shared_from_this<Group> {
   /// Answers the waiting polls that need a majority with status 503.
   void refuse(const std::string& why);
   bool has_leader() const { return views_.has_leader(); }
+  bool shows_brokers() const { return query_.shows_brokers; }
+  /// Answers the waiting polls if the index has changed.
+  void changed();
 
   std::list<Poll*> waiting;  ///< for a change of the index
   std::list<Poll*> due;      ///< for memory
@@ -73,7 +78,6 @@ class Queries::Group : public std::enable_shared_from_this<Group> {
     HttpMemory::Held charge;
     std::shared_ptr<Group> group;
   };
-  void changed();
   void answer_due();
 
   HttpMemory& memory_;
@@ -208,11 +212,26 @@ void Queries::review_majority() {
   });
 }
 
+/// One watch serves all queries, because it can't be cancelled.
+void Queries::watch_brokers() {
+  if (std::exchange(watches_brokers_, true)) return;
+  broker_.next_layout_change([this, alive = std::weak_ptr(alive_)] {
+    if (alive.expired()) return;
+    watches_brokers_ = false;
+    std::vector<std::shared_ptr<Group>> groups;
+    for (const auto& [id, weak] : *groups_)
+      if (auto group = weak.lock(); group->shows_brokers()) groups.push_back(std::move(group));
+    if (!groups.empty()) watch_brokers();
+    for (const auto& group : groups) group->changed();
+  });
+}
+
 void Queries::answer(const HttpRequest& request, const CallerPtr& caller, Query query, const Blocking& blocking,
                      HttpDone done) {
   std::weak_ptr<Group>& known = (*groups_)[query.id];
   std::shared_ptr<Group> group = known.lock();
   if (!group) known = group = std::make_shared<Group>(*this, caller, std::move(query));
+  if (group->shows_brokers()) watch_brokers();
   const bool waits = blocking.index == group->measure().index;
   if (!waits)
     if (auto reply = group->reply()) return done(std::move(*reply));

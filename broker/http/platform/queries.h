@@ -33,6 +33,8 @@ struct QueryResponse {
   void add(std::string_view text);
 };
 
+class BrokerApi;
+
 struct Query {
   struct Measure {
     std::uint64_t index = kEmptyRevision;
@@ -44,6 +46,7 @@ struct Query {
   std::function<QueryResponse(const TableView&)> render;
   std::string_view table = kConfigTable;
   std::string_view second_prefix = {};  ///< its keys can change the response, too; empty: there is none
+  bool shows_brokers = false;           ///< a change of the cluster's layout can change the response, too
 };
 
 /// The fields that Consul's clients expect in the response to every read.
@@ -51,8 +54,8 @@ std::string index_headers(std::uint64_t index, const TableViews& views);
 
 class Queries {
  public:
-  Queries(TableViews& views, Clock& clock, Random& random, HttpMemory& memory)
-      : views_(views), clock_(clock), random_(random), memory_(memory) {}
+  Queries(BrokerApi& broker, TableViews& views, Clock& clock, Random& random, HttpMemory& memory)
+      : broker_(broker), views_(views), clock_(clock), random_(random), memory_(memory) {}
   ~Queries();
   Queries(const Queries&) = delete;
   Queries& operator=(const Queries&) = delete;
@@ -68,7 +71,9 @@ class Queries {
   using Groups = std::map<std::string, std::weak_ptr<Group>>;
   void watch_majority();
   void review_majority();
+  void watch_brokers();
 
+  BrokerApi& broker_;
   TableViews& views_;
   Clock& clock_;
   Random& random_;
@@ -76,6 +81,7 @@ class Queries {
   /// By the id of their query. A closed stream may keep a response, and so its group, for longer than this object lives.
   const std::shared_ptr<Groups> groups_ = std::make_shared<Groups>();
   Clock::TimerId review_ = 0;
+  bool watches_brokers_ = false;
   const std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };
 

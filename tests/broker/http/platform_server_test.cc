@@ -151,6 +151,31 @@ TEST_F(PlatformServerTest, AWaitOutlastsAnElectionAndEndsWithTheMajority) {
   EXPECT_EQ(stale->got(), "");
 }
 
+TEST_F(PlatformServerTest, AChangeOfTheLiveBrokersWakesTheQueriesOfTheirService) {
+  for (const int id : {1, 2, 3}) broker_.add_node(id, fmt::format("host{}", id), 9092);
+  for (const bool is_down : {true, false}) {
+    const int index = index_in(getting("/v1/health/service/consul")->got());
+    const auto health = getting(fmt::format("/v1/health/service/consul?index={}", index));
+    const auto catalog = getting(fmt::format("/v1/catalog/service/consul?index={}", index));
+    const auto other = getting("/v1/health/service/shop?index=1");
+    EXPECT_EQ(broker_.layout_watchers.size(), 1U);
+    broker_.tell_layout_changed();
+    run(1s);
+    EXPECT_EQ(health->got() + catalog->got(), "") << "the brokers are the same";
+    broker_.view.set_down(NodeId(2), is_down, clock_.steady());
+    broker_.tell_layout_changed();
+    run(1s);
+    for (const std::string& response : {health->got(), catalog->got()}) {
+      EXPECT_NE(index_in(response), index);
+      EXPECT_NE(response.find("host3"), std::string::npos) << response;
+      EXPECT_EQ(response.find("host2") == std::string::npos, is_down) << response;
+    }
+    EXPECT_EQ(other->got(), "");
+  }
+  broker_.tell_layout_changed();
+  EXPECT_TRUE(broker_.layout_watchers.empty());
+}
+
 TEST_F(PlatformServerTest, AWaitEndsAtMostASixteenthLate) {
   const auto short_wait = getting("/v1/kv/a?index=1&wait=16s"), long_wait = getting("/v1/kv/a?index=1&wait=5h");
   run(15s);
