@@ -134,6 +134,34 @@ class Storage(LimitTest):
         tombstone = wire.record_batch([], records=wire.varint(len(body)) + body, count=1)
         wait_until(lambda: "its limit is" in native.publish("n.kv", tombstone).error.message, "the end of the allowance", pause_s=0.1)
 
+    def test_a_restart_does_not_renew_the_allowance_for_deletions(self):
+        secret, anna = self.add("n --own n.>"), self.add("anna --admin")
+        self.local("topic create n.kv --set cleanup.policy=compact")
+        self.local("topic create n.a")
+        self.local("auth limit n --storage 1")
+
+        def refuses_deletion(key_bytes):
+            body = bytes(3) + wire.varint(key_bytes) + bytes(key_bytes) + wire.varint(-1) + wire.varint(0)
+            return "its limit is" in native.publish("n.kv", wire.record_batch([], records=wire.varint(len(body)) + body, count=1)).error.message
+
+        def await_full():
+            wait_until(lambda: "its limit is" in native.publish("n.a", wire.record_batch([b"x"])).error.message, "a refusal", pause_s=0.1)
+
+        def allowances():
+            return admin.ask("READ_ROWS", table="_auth", prefixes=["key/allowance-"])[0].rows
+
+        native = self.native(secret)
+        await_full()
+        self.assertEqual([refuses_deletion(400_000) for _ in range(3)], [False] * 3)
+        wait_until(lambda: refuses_deletion(1), "the end of the allowance", pause_s=0.1)
+        self.node.restart()
+        native, admin = self.native(secret), self.native(anna)
+        await_full()
+        self.assertTrue(refuses_deletion(1))
+        self.assertEqual(len(allowances()), 1)
+        self.local("auth limit n --storage 1GiB")
+        wait_until(lambda: not allowances(), "room ends the allowance", pause_s=0.1)
+
 
 class Queues(LimitTest):
     def test_the_limit_on_partitions_bounds_queues_too(self):

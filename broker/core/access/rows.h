@@ -9,7 +9,7 @@
 //   key/KID              SigningKey
 //   secret/key/KID       SealedKey
 //
-// issuer_rows.h has the rows of outside issuers, and mesh_ca.h those of the mesh.
+// issuer_rows.h has the rows of outside issuers, mesh_ca.h those of the mesh, and stored_meter.h those of full users.
 // Readers and the table's feed get an empty value for each row below `secret/`.
 #pragma once
 

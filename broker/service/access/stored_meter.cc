@@ -11,9 +11,12 @@
 #include "broker/core/topics/user_topics.h"
 #include "broker/service/access/access_service.h"
 #include "broker/service/records/log_figures.h"
+#include "broker/service/tables/platform_service.h"
 #include "protocol/base/record_batch.h"
 #include "protocol/base/size_text.h"
 #include "protocol/platform/bucket_names.h"
+#include "protocol/sasl/base64url.h"
+#include "protocol/sasl/crypto.h"
 
 namespace sluice::broker {
 namespace {
@@ -21,6 +24,13 @@ namespace {
 constexpr Millis kMeterPause{1'000}, kMeterTurnPause{20}, kMeterWaitsFor{3'000};
 constexpr std::size_t kMeteredATurn = 2'000;  ///< users and their topics
 constexpr std::size_t kLeastRemovalAllowance = 1U << 20, kMostUnpackedRemovals = 16U << 20;
+constexpr std::string_view kAllowanceKeys = "key/allowance-";
+constexpr std::size_t kAllowanceHashBytes = 15, kAllowancesAWrite = 100;
+
+std::string allowance_key(std::string_view holder) {
+  return std::string(kAllowanceKeys) +
+         sasl::to_base64url(sasl::digest(sasl::Hash::sha256, holder).substr(0, kAllowanceHashBytes));
+}
 
 /// Whether the batch has only tombstones. A bucket also moves the rows of removed objects to its trash.
 bool only_removes(const TopicInfo& topic, ByteSpan batch) {
@@ -157,13 +167,62 @@ void StoredMeter::ask_sizes(const RoundPtr& round) {
                   });
 }
 
+/// Sizes can be too small just after a start. So a node removes a row only after it has seen its user at the limit.
+void StoredMeter::keep_allowances(Usages& usages) {
+  auto& platform = context_.service<PlatformService>();
+  const TableView& table = platform.table(nullptr, kAuthTable);
+  std::vector<TableWrite> writes;
+  std::vector<std::string> relieved;
+  const auto may_write = [&] { return !stores_ && writes.size() < kAllowancesAWrite; };
+  std::erase_if(allowance_keys_, [&](const auto& one) {
+    const auto usage = usages.find(one.first);
+    if (usage != usages.end() && usage->second.removes_below != UINT64_MAX) return false;
+    const Row* const row = table.find(one.second);
+    if (row != nullptr && may_write()) {
+      writes.push_back({one.second, std::nullopt, row->revision});
+      relieved.push_back(one.first);
+    }
+    return row == nullptr;
+  });
+  std::size_t rows = 0;
+  table.for_each(kAllowanceKeys, [&](const RowPtr&) { ++rows; });
+  for (auto& [holder, usage] : usages) {
+    if (usage.removes_below == UINT64_MAX) continue;
+    std::string& key = allowance_keys_[holder];
+    if (key.empty()) key = allowance_key(holder);
+    const Row* const row = table.find(key);
+    std::string value = fmt::format(R"({{"storage_bytes":{}}})",
+                                    context_.auth.limits_of(user_of_holder(holder)).stored_bytes.value_or(0));
+    if (row != nullptr && row->value == value) {
+      usage.removes_below = std::min(usage.removes_below, flags_of(*row));
+    } else if (may_write()) {
+      if (row == nullptr && ++rows > kMostUsers) continue;
+      writes.push_back({key, std::move(value), row == nullptr ? 0 : row->revision});
+      add_attribute(writes.back().attributes, attribute::kFlags, std::to_string(usage.removes_below));
+    }
+  }
+  if (writes.empty()) return;
+  for (TableWrite& write : writes)
+    add_attribute(write.attributes, attribute::kBy, fmt::format("Node:{}", context_.options.node.value));
+  stores_ = true;
+  platform.submit(
+      {std::string(kAuthTable), std::move(writes)},
+      [this, alive = std::weak_ptr(alive_), relieved = std::move(relieved)](const Result<std::uint64_t>& written) {
+        if (alive.expired()) return;
+        stores_ = false;
+        if (!written) return;  // the next round tries again
+        for (const std::string& holder : relieved) allowance_keys_.erase(holder);
+      });
+}
+
 /// The last round is one that has measured nobody, so no old figure outlives its limit.
 void StoredMeter::end_round(Round& round) {
+  keep_allowances(round.usages);
   const auto usages = std::make_shared<const Usages>(std::move(round.usages));
   for (std::uint32_t thread = 0; thread < context_.peers.size(); ++thread)
     context_.post_to<AccessService>(ShardId(thread),
                                     [usages](AccessService& there) { there.meter().usages_ = usages; });
-  runs_ = is_needed_ || !usages->empty();
+  runs_ = is_needed_ || !usages->empty() || !allowance_keys_.empty();
   if (runs_) timer_ = context_.clock.call_after(kMeterPause, [this] { begin_round(); });
 }
 

@@ -5,7 +5,11 @@
 // writes during one round. The subject of an outside issuer is measured from its first record on.
 //
 // The removal of a key or an object is a record, too. Such records have an allowance beyond the limit. It is bounded,
-// because a tombstone can carry data in its key.
+// because a tombstone can carry data in its key. Its end is a row of `_auth`, so that a restart does not renew it:
+//
+//   key/allowance-HASH   {"storage_bytes":LIMIT}; the flags are the end. HASH is that of Login::holder()
+//
+// The row is below `key/`, because older releases skip it there, and clients can't write it.
 //
 // Invariants: no timer runs while nobody has such a limit. A partition that does not answer keeps its last size.
 // Owner: AccessService. Thread safety: its thread.
@@ -53,6 +57,8 @@ class StoredMeter {
   /// Goes through the users, some in each turn. It runs once before the sizes are there, and once after that.
   void visit_users(const RoundPtr& round);
   void ask_sizes(const RoundPtr& round);
+  /// Shortens the allowances to the stored ones, stores new ones, and removes those that have ended.
+  void keep_allowances(Usages& usages);
   void end_round(Round& round);
 
   ServiceContext& context_;
@@ -63,6 +69,8 @@ class StoredMeter {
   Clock::TimerId timer_ = 0;
   std::deque<std::string> subjects_;                     ///< the latest ones
   std::map<TopicId, std::vector<std::uint64_t>> sizes_;  ///< by partition
+  std::map<std::string, std::string> allowance_keys_;    ///< of the holders that this node has seen at their limit
+  bool stores_ = false;                                  ///< a write of allowances is under way
   const std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };
 
