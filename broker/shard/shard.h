@@ -135,6 +135,7 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   /// Returns the faults of this shard's disks and clock. A member of a cluster calls this several times a second.
   NodeFaults look_for_faults();
   ClusterTime& cluster_time() { return context_.time; }
+  const ProducerBudget& producer_budget() const { return *context_.producers; }
   /// Room on the disk of the data directory. Errors: io_error, not_found.
   Result<storage::DiskSpace> disk_space() const { return seams_.disk.space(options_.data_directory); }
   /// Room on the journal's disk, which may be the same. Errors: as disk_space().

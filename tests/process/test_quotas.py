@@ -95,3 +95,18 @@ class Producers(LoginTest):
         codes = [greedy.produce(producer=nth, sequence=0) for nth in range(8)]
         self.assertEqual([code == 0 for code in codes], [True] * 6 + [False] * 2)
         self.assertEqual((greedy.produce(producer=0, sequence=1), other.produce(producer=100, sequence=0)), (0, 0))
+
+
+class ProducersOfAnEarlierStart(LoginTest):
+    BROKER = {"settings": LoginTest.BROKER["settings"] | {"log.max_producers": 16}}
+
+    def test_a_restart_does_not_give_one_user_the_places_of_others(self):
+        secrets = {name: self.add(f"{name} --produce t") for name in ("greedy", "other")}
+
+        def admitted(name, producers):
+            kafka = self.kafka().log_in("PLAIN", name, secrets[name])
+            return sum(kafka.produce(producer=nth, sequence=0) == 0 for nth in producers)
+
+        self.assertEqual(admitted("greedy", range(16)), 12)
+        self.node.restart()
+        self.assertEqual((admitted("greedy", range(100, 116)), admitted("other", [200])), (3, 1))

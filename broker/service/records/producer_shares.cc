@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "broker/shard/shard.h"
 
 namespace sluice::broker {
@@ -16,12 +18,15 @@ Result<void> ProducerShares::admit(const Login& login, Replica& replica, const A
   const Partition* const partition = replica.find(append.partition);
   const Key key{append.partition, append.header.producer_id};
   if (partition == nullptr || partition->state.knows(key.second) || places_.contains(key)) return {};
-  const std::size_t most = context_.options.max_producers - context_.options.max_producers / 4;
-  if (login.budget->producers.load(std::memory_order_relaxed) >= most)
+  const std::size_t own = login.budget->producers.load(std::memory_order_relaxed);
+  const std::size_t used = context_.shard->producer_budget().used(), all = context_.options.max_producers;
+  // A full node refuses the batch with its own reason.
+  const std::size_t left = used >= all ? all : all - (used - std::min(used, own));
+  if (own >= left - left / 4)
     return fail(Errc::busy,
-                fmt::format("the producers of user '{}' take {} places, which is three quarters of log.max_producers: "
-                            "a new one must wait until idle ones expire",
-                            login.user, most));
+                fmt::format("the producers of user '{}' take {} places, which is three quarters of log.max_producers "
+                            "less those of other producers: a new one must wait until idle ones expire",
+                            login.user, own));
   login.budget->producers.fetch_add(1, std::memory_order_relaxed);
   places_.emplace(key, Place{replica.group(), login.budget, context_.clock.steady()});
   return {};

@@ -1,8 +1,8 @@
 // Counts the places that each user's idempotent producers take in this shard's partitions. On a guarded node one user may
-// take three quarters of `log.max_producers`, so the producers of others still find room.
+// take three quarters of the places that other producers leave of `log.max_producers`, so others still find room.
 //
 // Invariants: a place is counted once, from its first batch until a sweep finds that the partition has forgotten the
-// producer. The counts are in memory only: places from before a start belong to nobody.
+// producer. The counts are in memory only, so places from before a start or from another leader count as those of others.
 // Owner: ProduceService. Thread safety: the shard's thread.
 #pragma once
 
