@@ -107,17 +107,22 @@ class Cluster(GuardedSite):
         self.ok("image", "collect", "--now", SLUICE_BROKER=self.lines["operator"], limit_s=LIMIT_S)
 
     def kill_amid_transfers(self, node: Broker) -> None:
-        """The clients' transfers are short. These two are larger than all buffers, so the kill always falls into them."""
+        """The clients' transfers are short. These two are larger than all buffers, so the kill always falls into them.
+
+        A thread reads the pull from the kill on, because the gateway ends a download that nobody reads for a minute.
+        """
         name, blob = "shop/large", random.randbytes(32 << 20)
         old, half = blob[::-1], len(blob) // 2
         self.direct.push(name, "1", old)
-        pull = self.direct.send("GET", f"{name}/blobs/{digest_of(old)}").getresponse()
         push = self.other.send("PUT", closing(self.direct.begin_upload(name), digest_of(blob)), blob[:half], Content_Length=str(len(blob)))
+        pull = self.direct.send("GET", f"{name}/blobs/{digest_of(old)}").getresponse()
         node.kill()
-        push.send(blob[half:])
-        self.assertEqual(push.getresponse().status, 201)
-        self.assertTrue(self.direct.get(f"{name}/blobs/{digest_of(blob)}").body == blob)
-        self.assertTrue(pull.read() == old)
+        with ThreadPoolExecutor(1) as reader:
+            pulled = reader.submit(pull.read)
+            push.send(blob[half:])
+            self.assertEqual(push.getresponse().status, 201)
+            self.assertTrue(self.direct.get(f"{name}/blobs/{digest_of(blob)}").body == blob)
+            self.assertTrue(pulled.result() == old)
 
     def bring_back(self, node: Broker) -> None:
         node.start()
