@@ -2,14 +2,17 @@
 #include <algorithm>
 #include <memory>
 #include <set>
+#include <span>
 #include <string>
 
 #include "broker/api/node_api.h"
 #include "broker/api/queue_api.h"
 #include "broker/api/topic_api.h"
+#include "broker/core/console/bucket_figures.h"
 #include "broker/core/topics/topic_defaults.h"
 #include "broker/kafka/handlers/config_requests.h"
 #include "protocol/base/words.h"
+#include "protocol/platform/bucket_names.h"
 
 namespace sluice::broker {
 
@@ -53,6 +56,16 @@ bool is_deletion(const kafka::IncrementalAlterableConfig& config) {
 bool is_known_setting(std::string_view name) {
   TopicSettings any;
   return set_topic_setting(any, name, std::nullopt).has_value();
+}
+
+/// Another policy lets retention delete a bucket's chunks, and Kafka's tools can't warn of that as `sluice topic` does.
+bool breaks_bucket(const ClusterView& view, std::string_view name, std::span<const TopicSettingChange> changes,
+                   bool replace) {
+  const auto part = bucket_of_topic(name);
+  if (!part || !bucket_in(view, part->bucket)) return false;
+  // The topic gets no defaults here, because a bucket needs the policy by name.
+  const auto changed = change_topic_settings(with_defaults(view.find(name)->settings, {}), changes, replace);
+  return changed && changed->deletes();
 }
 
 /// The errors that all kinds of resources have.
@@ -129,6 +142,11 @@ class Alterations : public std::enable_shared_from_this<Alterations<Response>> {
     if (name.empty()) return {ErrorCode::invalid_request, "settings are altered topic by topic"};
     if (auto legal = check_topic_name(name); !legal) return {ErrorCode::invalid_topic, legal.error().message};
     std::erase_if(changes, [](const TopicSettingChange& one) { return removes(one) && !is_known_setting(one.name); });
+    if (breaks_bucket(call_->cluster(), name, changes, replace_))
+      return {ErrorCode::policy_violation,
+              "'" + std::string(name) +
+                  "' belongs to a bucket, whose objects retention would delete: keep cleanup.policy=compact, or "
+                  "change it with `sluice topic alter`"};
     topics_.push_back({std::string(name), std::move(changes), replace_, validate_only_});
     topic_places_.push_back(await_last());
     return {};

@@ -9,6 +9,7 @@ import subprocess
 
 from broker import wait_until
 from cli import LIMIT_S, CliTest, OnTerminal
+from kafka_shapes import KafkaClient
 
 USAGE, MISSING, CONFLICT, UNAUTHORIZED, INTERRUPTED = 2, 3, 4, 78, 130
 MIB = 1 << 20
@@ -232,3 +233,24 @@ class Space(ObjectsTest):
         wait_until(lambda: self.names() == ["b/older"], "the object has expired")
         self.assertIn("1 unfinished upload", self.ok("object", "collect", "b").out.decode())
         self.assertEqual(self.ok("object", "collect", "b", "--idle", "0", "-o", "json").json()["abandoned_uploads"], 1)
+
+
+class Protection(ObjectsTest):
+    def test_kafkas_calls_cannot_change_the_policy_of_a_bucket(self):
+        topic, (put, delete, append), policy_violation = 2, range(3), 44
+        self.ok("topic", "create", "objects.foreign.data", "--set", "cleanup.policy=compact")
+        client = KafkaClient(self.node)
+        self.addCleanup(client.close)
+
+        def alter(name, *changes, api="IncrementalAlterConfigs"):
+            return client.answers(api, [(topic, name, changes)], False)[name]
+        for name in ("objects.b.data", "objects.b.index"):
+            for change in ((put, "delete"), (append, "delete"), (delete, None)):
+                self.assertEqual(alter(name, ("cleanup.policy", *change)), policy_violation, change)
+            self.assertEqual(alter(name, ("retention.ms", "1000"), api="AlterConfigs"), policy_violation)
+            self.assertEqual(alter(name, ("cleanup.policy", put, "compact"), ("segment.ms", put, "600000")), 0)
+        self.put("b/file", b"bytes")
+        self.assertEqual(alter("objects.foreign.data", ("cleanup.policy", put, "delete")), 0)
+        self.ok("topic", "alter", "objects.b.data", "--set", "cleanup.policy=delete", "--yes")
+        self.assertEqual(alter("objects.b.data", ("cleanup.policy", put, "compact")), 0)
+        self.assertEqual(self.get("b/file"), b"bytes")
