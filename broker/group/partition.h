@@ -37,6 +37,7 @@ struct AppendRequest {
   bool topic_has_grown = false;                      ///< beyond `most_partitions`, as far as the node knows
   std::uint32_t most_partitions = 0;                 ///< see ProducePart
   std::shared_ptr<const Error> refusal_if_new = {};  ///< see ProducePart
+  bool removes_objects = false;                      ///< of a bucket, and does nothing else
 };
 
 /// The records of a memory topic's partition, and the appends that wait for offsets.
@@ -89,14 +90,14 @@ struct Partition {
   bool dirty = false;                          ///< Spill has it in its list, or is spilling it
   std::size_t unspilled_seen = 0;              ///< what of it the replica's sum counts
   std::size_t unspilled_batches_seen = 0;
-  std::uint64_t garbage_seen = 0;  ///< what of its segments below the start the replica's sum counts
-  std::uint64_t captured = 0;      ///< number of the last Capture that has it, or that it is younger than
-  Offset expired_below{0};         ///< at the leader: a queue delays retention or compaction below this offset
-  Offset doomed_below{0};          ///< at the leader: retention moves the start here when the queues have read so far
-  Offset trims_below{0};           ///< at the leader: a trim to this offset waits for followers with full disks
-  Offset uncut_start{0};           ///< SegmentSwap has failed to cut the first segment at this start
+  std::uint64_t garbage_seen = 0;   ///< what of its segments below the start the replica's sum counts
+  std::uint64_t captured = 0;       ///< number of the last Capture that has it, or that it is younger than
+  Offset expired_below{0};          ///< at the leader: a queue delays retention or compaction below this offset
+  Offset doomed_below{0};           ///< at the leader: retention moves the start here when the queues have read so far
+  Offset trims_below{0};            ///< at the leader: a trim to this offset waits for followers with full disks
+  Offset uncut_start{0};            ///< SegmentSwap has failed to cut the first segment at this start
   std::int64_t start_moved_ms = 0;  ///< the time of the entry that moved the start last; 0: a checkpoint has hidden it
-  Term created_in{0};              ///< 0: it comes from a checkpoint
+  Term created_in{0};               ///< 0: it comes from a checkpoint
 };
 
 }  // namespace sluice::broker

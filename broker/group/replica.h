@@ -84,7 +84,7 @@ class Replica final : private GroupLog::Events {
   Result<void> start();
 
   // ---- Requests; leader only, answered with not_leader otherwise ----
-  /// A producer's batch. It is refused while lacks_room(), unless its topic is in memory.
+  /// A producer's batch. It is refused while lacks_room(), unless its topic is in memory or it removes objects.
   void produce(AppendRequest request);
   /// A batch of the broker itself, such as a group's positions. These may use half of the disk's reserve.
   void append(AppendRequest request);
@@ -330,6 +330,7 @@ class Replica final : private GroupLog::Events {
   std::shared_ptr<RoundMark> mark_;
   std::uint64_t captures_ = 0, durable_capture_ = 0;
   std::uint64_t load_bytes_ = 0;
+  std::size_t removal_bytes_ = 0;  ///< that produce() has taken since it last found room
   storage::JournalMark entries_from_;
   GroupLeadership announced_;
   bool role_changed_ = false;  ///< the core's step has reported it, and the observer has not heard of it yet

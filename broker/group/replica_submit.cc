@@ -9,11 +9,19 @@
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
+namespace {
+/// For the removals of objects while disks are full. It is small, because the leader can't see what its followers have left.
+constexpr std::size_t kMostRemovalBytesWithoutRoom = 4U << 20;
+}  // namespace
 
 void Replica::produce(AppendRequest request) {
   if (group_.closed)
     return request.done(fail(Errc::not_leader, fmt::format("group {} is being recovered", group_.id.value)));
-  if (lacks_room() && log_.leads()) {
+  if (!lacks_room()) {
+    removal_bytes_ = 0;
+  } else if (request.removes_objects && !context_.disk_exhausted && removal_bytes_ < kMostRemovalBytesWithoutRoom) {
+    removal_bytes_ += request.batch.size();  // an exhausted disk has no room for the compaction that frees the space
+  } else if (log_.leads()) {
     const Partition* const partition = find(request.partition);
     const Error of_others{Errc::no_space, "the disks of other replicas are full; producing goes on once there is room"};
     if (partition == nullptr || partition->log)

@@ -8,13 +8,12 @@
 #include <utility>
 
 #include "broker/core/console/user_problems.h"
+#include "broker/core/topics/removals.h"
 #include "broker/core/topics/user_topics.h"
 #include "broker/service/access/access_service.h"
 #include "broker/service/records/log_figures.h"
 #include "broker/service/tables/platform_service.h"
-#include "protocol/base/record_batch.h"
 #include "protocol/base/size_text.h"
-#include "protocol/platform/bucket_names.h"
 #include "protocol/sasl/base64url.h"
 #include "protocol/sasl/crypto.h"
 
@@ -23,27 +22,13 @@ namespace {
 
 constexpr Millis kMeterPause{1'000}, kMeterTurnPause{20}, kMeterWaitsFor{3'000};
 constexpr std::size_t kMeteredATurn = 2'000;  ///< users and their topics
-constexpr std::size_t kLeastRemovalAllowance = 1U << 20, kMostUnpackedRemovals = 16U << 20;
+constexpr std::size_t kLeastRemovalAllowance = 1U << 20;
 constexpr std::string_view kAllowanceKeys = "key/allowance-";
 constexpr std::size_t kAllowanceHashBytes = 15, kAllowancesAWrite = 100;
 
 std::string allowance_key(std::string_view holder) {
   return std::string(kAllowanceKeys) +
          sasl::to_base64url(sasl::digest(sasl::Hash::sha256, holder).substr(0, kAllowanceHashBytes));
-}
-
-/// Whether the batch has only tombstones. A bucket also moves the rows of removed objects to its trash.
-bool only_removes(const TopicInfo& topic, ByteSpan batch) {
-  if (!topic.settings.compacts()) return false;
-  const auto bucket = bucket_of_topic(topic.name);
-  bool removes = false;
-  std::vector<std::byte> unpacked;
-  const auto read = for_each_record(batch, unpacked, kMostUnpackedRemovals, [&](const RecordView& record) {
-    removes =
-        !record.value || (bucket && bucket->is_index && record.key && as_text(*record.key).starts_with(kTrashRows));
-    return removes;
-  });
-  return read && removes;
 }
 
 }  // namespace

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/core/topics/removals.h"
 #include "broker/service/cluster/stored_formats.h"
 #include "broker/service/records/by_shard.h"
 #include "broker/service/records/condition_check.h"
 #include "broker/shard/shard.h"
+#include "protocol/platform/bucket_names.h"
 #include "storage/log/compaction/keyed_records.h"
 
 namespace sluice::broker {
@@ -49,6 +51,8 @@ Result<ProduceService::Item> ProduceService::prepare(const ProduceRequest& reque
   item.append.topic_has_grown = part.most_partitions != 0 && route->topic->partitions.size() > part.most_partitions;
   item.append.refusal_if_new = part.refusal_if_new;
   item.append.keeps_offset = request.restores;
+  item.append.removes_objects =
+      settings.compacts() && bucket_of_topic(route->topic->name) && only_removes(*route->topic, part.batch);
   return item;
 }
 

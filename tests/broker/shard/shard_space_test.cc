@@ -63,6 +63,36 @@ TEST(ShardSpace, TheJournalGivesFilesBackWhenSomebodyElseFillsTheDisk) {
   EXPECT_EQ(m.values().back(), "after");
 }
 
+TEST(ShardSpace, RemovalsOfObjectsHaveALimitedAllowanceWithoutRoom) {
+  ShardMachine m;
+  m.store.set_capacity(200 * kMiB);
+  ASSERT_TRUE(m.start());
+  m.create();
+  const auto takes = [&m](bool removes_objects) {
+    const auto taken = std::make_shared<std::optional<bool>>();
+    const SharedBytes bytes = SharedBytes::take(ShardMachine::batch(kRecord));
+    AppendRequest request{ShardMachine::partition(), *parse_batch_header(bytes), bytes, false,
+                          [taken](const Result<AppendResult>& result) { *taken = result.has_value(); }};
+    request.removes_objects = removes_objects;
+    m.replica().produce(std::move(request));
+    m.run_until([&] { return taken->has_value(); });
+    return taken->value_or(false);
+  };
+  for (int round = 0; round < 2; ++round) {
+    m.replica().set_voters_room(VotersRoom::lacking);
+    EXPECT_FALSE(takes(false));
+    int count = 0;
+    while (count < 100 && takes(true)) ++count;
+    EXPECT_EQ(count, 70) << "4 MiB";
+    m.replica().set_voters_room(VotersRoom::enough);
+    EXPECT_TRUE(takes(false));
+  }
+  m.run(seconds(30));
+  m.store.set_capacity(m.store.used_bytes() / 2);
+  m.run(seconds(5));
+  EXPECT_FALSE(takes(true)) << "an exhausted disk keeps its reserve";
+}
+
 /// With records that the full disk had no room for.
 TEST(ShardSpace, ATopicThatIsCutToItsEndGivesItsSpaceBack) {
   for (const bool idle : {false, true}) {

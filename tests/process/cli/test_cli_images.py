@@ -1,7 +1,9 @@
 """`sluice image`, with images that were pushed through a gateway."""
 import pathlib
 import re
+import shutil
 
+from broker import wait_until
 from cli import OnTerminal
 from registries import GuardedRegistryTest, RegistryTest, descriptor, digest_of, expect, index_of
 
@@ -84,6 +86,20 @@ class Images(ImageVerbs, RegistryTest):
         self.assertEqual(self.local("image collect --now --watch 0 -o json").json()["removed_links"], 2)
         self.refused("object", "get", "oci/" + digest_of(b"1"), status=MISSING)
         self.assertEqual([self.front.pull(ORDERS, tag)[1] for tag in self.tags()], [b"3", b"4", b"3", b"2"])
+
+    def test_a_full_disk_lets_images_and_objects_be_removed_and_collected(self):
+        # The disk counts as full with this setting, and more than half of the minimum is still free.
+        least_free = shutil.disk_usage(self.node.data).free * 4 // 3
+        if least_free > 1 << 40:
+            self.skipTest("this disk has more free space than the setting can demand")
+        self.front.push(ORDERS, "1", bytes(2 << 20))
+        self.local("object put b/file - --create", given=bytes(2 << 20))
+        self.node.settings["disk.min_free_bytes"] = str(least_free)
+        self.node.restart()
+        self.assertIn("disk is full", self.run_cli("config", "set", "x=1", "--service", "shop").err)
+        for words in ("object remove b/file", "object collect b --now", f"image remove {ORDERS}:1 --yes", "image collect --now --watch 0"):
+            self.local(words)
+        wait_until(lambda: all(one["used_bytes"] < 1 << 20 for one in self.local("bucket list -o json").json()), "the chunks are gone")
 
     def test_prune_of_untagged_images_in_several_repositories(self):
         for repository in (ORDERS, "shop/mail", "shopping"):
