@@ -8,8 +8,23 @@
 
 namespace sluice::broker {
 namespace {
+
 constexpr Millis kEpochEndLimit{10'000};  // the request has no time-out
+/// Clients rely on this bound when they ask a second time (client/core/objects/reader.cc, EventStream).
+constexpr Millis kNamesEndsUnheardFor{1'000};
+constexpr Millis kListensAgainAfter{50};
+
+bool hears_majority(const GroupLog& log, NodeId self) {
+  std::size_t voters = 0, heard = 0;
+  for (const RaftServer& server : log.members()) {
+    if (server.role != ServerRole::voter) continue;
+    ++voters;
+    if (server.id == self || log.silence_of(server.id).value_or(Millis::max()) < kNamesEndsUnheardFor) ++heard;
+  }
+  return 2 * heard > voters;
 }
+
+}  // namespace
 
 OffsetService::OffsetService(ServiceContext& context) : context_(context) {
   context.offer(*this);
@@ -59,6 +74,8 @@ void OffsetService::list_local(ServiceContext& owner, const PartitionRoute& to, 
   const PartitionState& state = local->partition->state;
   const Offset end = state.end_for(part.isolation);
   if (part.query == OffsetQuery::latest) {
+    if (!hears_majority(local->replica->log(), owner.options.node))
+      return owner.service<OffsetService>().list_later(to, part, std::move(done));
     result.offset = end;
     result.leader_epoch = local->epoch;
     return done(std::move(result));
@@ -90,6 +107,18 @@ void OffsetService::list_local(ServiceContext& owner, const PartitionRoute& to, 
         OffsetService& service = owner.service<OffsetService>();
         TimeLookup::begin(owner, service.context_.clock, query, service.alive_, std::move(found));
       });
+}
+
+void OffsetService::list_later(const PartitionRoute& to, ListOffsetsPart part,
+                               UniqueFunction<void(ListOffsetsResult)> done) {
+  if (context_.clock.steady() >= part.deadline)
+    return done({Error{Errc::offset_not_available, "the partition's leader reaches no majority; retry"}});
+  part.at_any_node = false;  // a client that compares the leaders must notice the change
+  context_.clock.call_after(kListensAgainAfter,
+                            [this, alive = std::weak_ptr(alive_), route = PartitionRoute{to.id, to.group, to.shard},
+                             part = std::move(part), done = std::move(done)]() mutable {
+                              if (!alive.expired()) list_local(context_, route, part, std::move(done));
+                            });
 }
 
 void OffsetService::look_up(SteadyTime deadline, Lookup lookup) {

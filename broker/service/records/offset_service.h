@@ -1,6 +1,8 @@
 // ListOffsets: the start, the end, or the record at a time. It also tells where leader epochs
 // end, so that clients notice that a log was cut. Until a leader has passed its barrier, it
 // does not know 'latest' (offset_not_available), because that offset must never go back.
+// A leader that has heard no majority for a second may have been replaced, whatever the election timeout is. So 'latest'
+// then waits until it hears one, steps down, or the request's time is over.
 //
 // A look-up by time may have to unpack a batch (TimeLookup). So a shard makes one of them at a time, and begins
 // the next one in a later turn. Requests take turns, so one with many look-ups does not hold up the others.
@@ -39,6 +41,7 @@ class OffsetService {
   };
   void look_up(SteadyTime deadline, Lookup lookup);
   void next_lookup();
+  void list_later(const PartitionRoute& to, ListOffsetsPart part, UniqueFunction<void(ListOffsetsResult)> done);
 
   static void epoch_end_local(ServiceContext& owner, const PartitionRoute& to, const EpochEndPart& part,
                               UniqueFunction<void(EpochEndResult)> done);

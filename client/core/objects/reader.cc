@@ -28,8 +28,8 @@ std::int64_t last_offset_below(const ObjectRow& row, std::uint64_t end) {
   return -1;
 }
 
-/// A deposed leader of the index shows a collected object as present. It steps down during the pause, and a node that is
-/// cut off from the majority fails the catch-up.
+/// A deposed leader of the index shows a collected object as present. After the pause it names no end any more,
+/// and a node that is cut off from the majority fails the catch-up.
 void outlast_deposed_leader(const BucketPtr& bucket, const Done<void>& done) {
   bucket->core->runtime->clock().call_after(std::chrono::seconds(1), [bucket, done] {
     await(bucket->core, Admin(std::make_shared<Admin::Impl>(bucket->core)).catch_up(bucket->options.timeout), done);

@@ -6,7 +6,7 @@ namespace sluice::gateway {
 namespace {
 
 constexpr Nanos kBeatEvery = std::chrono::seconds(15);
-/// A leader that is cut off has stepped down by then, also with an election timeout that has grown.
+/// A leader that is cut off names no ends by then, whatever the election timeout is.
 constexpr Nanos kSecondLookAfter = std::chrono::seconds(3);
 constexpr Millis kUsualReplay = std::chrono::hours(1);
 

@@ -5,7 +5,8 @@
 
 namespace sluice::gateway::sim {
 
-Site::Site(const SiteOptions& options) : Premises(options.seed, options.nodes, options.begins_at), nats(options.nats) {
+Site::Site(const SiteOptions& options)
+    : Premises(options.seed, options.nodes, options.begins_at, options.settings), nats(options.nats) {
   if (nats) guard();
   look_at_programs_ = [this] {
     for (const auto& gateway : gateways) gateway->look();

@@ -24,6 +24,7 @@ struct SiteOptions {
   Nanos begins_at{0};  ///< behind SimClockOptions::wall_start
   /// The gateways get NATS ports. The nodes are then guarded.
   std::optional<NatsOptions> nats = {};
+  broker::Settings settings = {};  ///< of the nodes
 };
 
 class Site final : public client::sim::Premises {

@@ -101,6 +101,63 @@ TEST_F(TimedStreams, OnlyALeaderThatStaysCanSayThatAnIdIsBeyondTheEnd) {
   }
 }
 
+class SlowElections : public TimedStreams {
+ protected:
+  /// The gateway then reaches only the leader of the topic.
+  void SetUp() override {
+    TimedStreams::SetUp();
+    SiteOptions options{.nodes = 3};
+    options.settings.cluster_election_timeout_ms = 10'000;
+    start(options);
+    site->add_route("live", {.stream = kTopic});
+    site->run_for(30s);  // the leaders spread out
+    const auto listed = site->await([&] { return site->client.admin().list_topics({kTopic}); });
+    ASSERT_TRUE(listed);
+    leader_ = site->nodes.at(static_cast<std::size_t>(listed->front().partitions[0].leader_node - 1)).get();
+    followers_ = site->node_owners();
+    std::erase(followers_, leader_->owner());
+    site->separate(site->gateways[0]->owners(), followers_, 200s);
+    site->run_for(60s);
+  }
+  void cut_off_leader(Nanos time) { site->separate({leader_->owner()}, followers_, time); }
+
+  broker::sim::Machine* leader_ = nullptr;
+  std::vector<client::sim::OwnerId> followers_;
+};
+
+TEST_F(SlowElections, ALeaderWithoutAMajorityCallsNoIdBeyondTheEnd) {
+  Page page(*site, "/live");
+  told_at(page, 0);
+  page.close();
+  ASSERT_FALSE(page.events.empty());
+  page.events.back().id.replace(32, std::string::npos, "-1");
+  cut_off_leader(60s);
+  site->run_for(2s);
+  page.open(0);
+  site->run_for(6s);
+  leader_->die(true);
+  for (const char* value : {"seen", "next"}) publish({"a", value});
+  ASSERT_LT(now(), site->separated_until);
+  site->run_for(site->separated_until - now() + 40s);
+  EXPECT_EQ(page.told(), "next");
+}
+
+TEST_F(SlowElections, AQuestionForTheEndWaitsThroughAStall) {
+  cut_off_leader(4s);
+  site->run_for(2s);
+  const auto answer = std::make_shared<std::optional<broker::ListOffsetsResult>>();
+  broker::ListOffsetsPart part;
+  part.topic.name = kTopic;
+  leader_->life()->api(0).list_offsets(
+      broker::caller_as({}, {.kind = broker::Login::Kind::owner}), {part}, broker::Isolation::read_uncommitted, 10s,
+      [answer](const std::vector<broker::ListOffsetsResult>& all) { *answer = all[0]; });
+  site->run_for(1s);
+  EXPECT_FALSE(answer->has_value());
+  site->run_for(10s);
+  ASSERT_TRUE(answer->has_value());
+  EXPECT_EQ((*answer)->offset.value, 0);
+}
+
 TEST_F(TimedStreams, ATopicThatIsMadeAnewIsOneGap) {
   start_with(100'000);
   Page page(*site, "/live");
