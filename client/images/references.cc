@@ -55,7 +55,7 @@ class ManifestPlan {
   }
 
  private:
-  /// A manifest that exists keeps its type and its first pusher.
+  /// A manifest that exists keeps its type, its first pusher and its movable tags.
   void begin_row() {
     const Manifest& manifest = checked_.manifest;
     const std::string anchor = anchor_key(push_.repository, manifest.subject, checked_.digest);
@@ -67,6 +67,14 @@ class ManifestPlan {
             .size_bytes = push_.bytes.size(),
             .image_bytes = push_.bytes.size(),
             .pushed = before ? before->row.pushed : push_.pushed};
+    if (before) row_.movable_tags = before->row.movable_tags;
+  }
+
+  void remember(const std::string& tag) {
+    std::vector<std::string>& tags = row_.movable_tags;
+    std::erase(tags, tag);
+    tags.insert(tags.begin(), tag);
+    if (tags.size() > kMostTagsOfAPush) tags.pop_back();
   }
 
   Result<void> set_tag(const std::string& tag) {
@@ -80,6 +88,7 @@ class ManifestPlan {
           fmt::format("the tag {} already names {}, and a tag never moves. Push a new tag, or list this one in "
                       "the gateway's --movable-tags",
                       image_name(push_.repository, tag), before ? before->digest : "another image"));
+    if (push_.remembers_tags && is_movable(push_.movable_tags, tag)) remember(tag);
     addition_.writes.push_back(
         {key, stays ? entry->value : encode(TagRow{checked_.digest, push_.pushed}), revision_of(entry)});
     return {};

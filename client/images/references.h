@@ -11,6 +11,8 @@
 namespace sluice::images {
 
 inline constexpr std::size_t kMostTagsOfAPush = 100;
+/// From this feature level on, a manifest remembers its movable tags.
+inline constexpr std::uint32_t kLevelOfRememberedTags = 3;
 
 struct ManifestPush {
   std::string repository = {};
@@ -19,6 +21,7 @@ struct ManifestPush {
   std::string content_type = {}, bytes = {};
   std::vector<std::string> movable_tags = {};  ///< patterns
   Pushed pushed = {};
+  bool remembers_tags = false;  ///< the cluster has kLevelOfRememberedTags
 };
 
 /// Its bytes are the object with the name `digest`.

@@ -39,6 +39,7 @@ void remove_manifest(const Repository& repository, const std::string& digest, Re
   const Entry& manifest = repository.manifests.at(digest);
   for (const std::string& tag : manifest.tags) remove_tag(repository, tag, plan);
   plan.manifests.push_back(digest);
+  plan.movable_tags.insert(plan.movable_tags.end(), manifest.row.movable_tags.begin(), manifest.row.movable_tags.end());
   Writes& write = write_with_room(plan);
   write.push_back(
       {.key = anchor_key(repository.name, manifest.row.subject, digest), .revision = manifest.anchor_revision});
@@ -47,6 +48,11 @@ void remove_manifest(const Repository& repository, const std::string& digest, Re
 
 std::string running_reason(std::string_view repository, std::string_view tag) {
   return fmt::format("an instance of the service {} runs version {}", service_of(repository), tag);
+}
+
+/// Instances report no digest, so any earlier image of their tag may be the one that they run.
+std::string once_running_reason(std::string_view repository, std::string_view tag) {
+  return running_reason(repository, tag) + ", which once named this image";
 }
 
 /// A tag such as `sha256-HEX.sig` belongs to its subject, and keeps nothing by itself.
@@ -74,6 +80,8 @@ class Cascade {
       if (!places_.contains(digest) || (!is_chosen(digest) && has_own_tag(repository_, digest))) keep(digest, "");
       for (const std::string& tag : manifest.tags)
         if (running.contains(tag)) keep(digest, running_reason(repository_.name, tag), true);
+      for (const std::string& tag : manifest.row.movable_tags)
+        if (running.contains(tag)) keep(digest, once_running_reason(repository_.name, tag), true);
     }
     keep_what_is_needed();
     remove_the_rest();
@@ -154,6 +162,8 @@ Result<std::string> removable_digest(const Repository& repository, std::string_v
 Result<void> check_not_running(const Removal& plan, const RunningTags& running) {
   for (const std::string& tag : plan.tags)
     if (running.contains(tag)) return fault(Fault::image_running, running_reason(plan.repository, tag));
+  for (const std::string& tag : plan.movable_tags)
+    if (running.contains(tag)) return fault(Fault::image_running, once_running_reason(plan.repository, tag));
   return {};
 }
 

@@ -22,9 +22,10 @@ struct Removal {
 
   std::string repository = {};
   std::vector<std::string> tags = {};
-  std::vector<std::string> manifests = {};  ///< digests; an index comes before its children
-  std::vector<Spared> spared = {};          ///< manifests that were chosen, and stay
-  std::vector<Writes> writes = {};          ///< in this order; all images are whole after each
+  std::vector<std::string> manifests = {};     ///< digests; an index comes before its children
+  std::vector<std::string> movable_tags = {};  ///< they name one of these manifests, or once did
+  std::vector<Spared> spared = {};             ///< manifests that were chosen, and stay
+  std::vector<Writes> writes = {};             ///< in this order; all images are whole after each
 };
 
 struct PruneRules {
@@ -34,8 +35,8 @@ struct PruneRules {
   bool only_untagged = false;  ///< images with tags stay, and do not count
 };
 
-/// Each plan passes this guard before its writes. Tags are enough: a manifest goes only with its tags, a child only after its
-/// indexes, and a blob only after its manifests. Fault: image_running.
+/// Each plan passes this guard before its writes. Present and earlier tags are enough: a manifest goes only with its
+/// tags, a child only after its indexes, and a blob only after its manifests. Fault: image_running.
 Result<void> check_not_running(const Removal& plan, const RunningTags& running);
 
 /// The registry's DELETE removes a tag alone, or a manifest with its tags. Faults: manifest_unknown, manifest_in_use.

@@ -12,9 +12,9 @@ void add_text_field(std::string& value, std::string_view name, std::string_view 
   if (!text.empty()) value += fmt::format(" {}={}", name, text);
 }
 
-void add_list_field(std::string& value, std::string_view name, const std::vector<std::string>& digests) {
+void add_list_field(std::string& value, std::string_view name, const std::vector<std::string>& items) {
   std::string list;
-  for (const std::string& digest : digests) list.append(list.empty() ? "" : ",").append(digest);
+  for (const std::string& item : items) list.append(list.empty() ? "" : ",").append(item);
   add_text_field(value, name, list);
 }
 
@@ -31,6 +31,7 @@ bool read_image_field(std::string_view name, std::string_view text, ManifestRow&
   if (name == "subject") row.subject = text;
   while (name == "blobs" && !text.empty()) row.blobs.emplace_back(take_row_part(text, ','));
   while (name == "children" && !text.empty()) row.children.emplace_back(take_row_part(text, ','));
+  while (name == "tags" && !text.empty()) row.movable_tags.emplace_back(take_row_part(text, ','));
   return true;
 }
 
@@ -86,6 +87,7 @@ std::string encode(const ManifestRow& row) {
   add_text_field(fields, "subject", row.subject);
   add_list_field(fields, "blobs", row.blobs);
   add_list_field(fields, "children", row.children);
+  add_list_field(fields, "tags", row.movable_tags);
   return with_pusher(fields, row.pushed);
 }
 

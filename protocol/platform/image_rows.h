@@ -34,6 +34,8 @@ struct ManifestRow {
   std::uint64_t image_bytes = 0;                       ///< with its blobs, and with the images of its children
   std::vector<std::string> blobs = {}, children = {};  ///< digests
   Pushed pushed = {};
+  /// The movable tags that name it or have named it, the latest first. Instances with such a version may still run it.
+  std::vector<std::string> movable_tags = {};
 };
 
 struct TagRow {

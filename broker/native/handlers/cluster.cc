@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "broker/api/node_api.h"
+#include "broker/core/access/row_rights.h"
 #include "broker/core/cluster/cluster_words.h"
 #include "broker/core/cluster/levels.h"
 #include "broker/core/cluster/recovery_row.pb.h"
@@ -156,8 +157,14 @@ native::pb::ClusterStatusReply cluster_status_at(NativeCall& call) {
 void handle_cluster_status(NativeCallPtr call) {
   const auto asked = call->parse<native::pb::ClusterStatus>();
   if (!asked) return;
-  if (auto allowed = call->require({Resource::cluster, Operation::describe}, kClusterName); !allowed)
-    return call->fail(allowed.error());
+  if (!asked->only_level() || !call->allows(kToActAsGateway, kClusterName))
+    if (auto allowed = call->require({Resource::cluster, Operation::describe}, kClusterName); !allowed)
+      return call->fail(allowed.error());
+  if (asked->only_level()) {
+    native::pb::ClusterStatusReply reply;
+    reply.set_level(call->cluster().level());
+    return call->reply(native::FrameKind::cluster_status_reply, reply);
+  }
   if (!asked->with_balance() && !asked->with_archive())
     return call->reply(native::FrameKind::cluster_status_reply, cluster_status_at(*call));
   NodeApi& nodes = call->broker().nodes();

@@ -99,6 +99,16 @@ Pending<ClusterStatus> Admin::cluster_status(Timeout timeout) const {
                                                                    timeout, cluster_status_of, native::kFeatureCluster);
 }
 
+Pending<std::uint32_t> Admin::feature_level(Timeout timeout) const {
+  if (!impl_) return kNoClusterAdmin;
+  auto question = std::make_shared<native::pb::ClusterStatus>();
+  question->set_only_level(true);
+  return impl_->ask<std::uint32_t, native::pb::ClusterStatusReply>(
+      native::FrameKind::cluster_status, question, true, timeout,
+      [](const native::pb::ClusterStatusReply& told) { return Result<std::uint32_t>(told.level()); },
+      native::kFeatureCluster);
+}
+
 Pending<ClusterReport> Admin::cluster_report(Timeout timeout) const {
   if (!impl_) return kNoClusterAdmin;
   auto question = std::make_shared<native::pb::ClusterStatus>();

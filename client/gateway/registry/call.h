@@ -39,6 +39,7 @@ struct Depot {
   BlobChecks checks{context, bucket, upkeep};
   SideThread thread;
   std::size_t open_reports = 0;
+  bool remembers_tags = false;  ///< see ManifestPush. A level never falls, so the gateway asks only until this is set
   Lifetime life;
 };
 

@@ -2,8 +2,11 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+
 #include "client/gateway/registry/call.h"
 #include "client/images/manifest.h"
+#include "client/images/names.h"
 #include "protocol/base/log.h"
 #include "protocol/transport/web/url.h"
 
@@ -50,8 +53,23 @@ class ManifestChange final : public Call {
     pull([this](const web::Piece& piece) {
       if (body_.size() + piece.bytes.size() > images::kMostManifestBytes) return refuse_size();
       body_ += piece.bytes;
-      piece.last ? store() : read();
+      piece.last ? check_level() : read();
     });
+  }
+
+  void check_level() {
+    const auto is_movable = [this](const std::string& tag) {
+      return images::is_movable(depot_.context.options.registry.movable_tags, tag);
+    };
+    if (depot_.remembers_tags || (!is_movable(endpoint_.reference) && std::ranges::none_of(more_tags_, is_movable)))
+      return store();
+    const auto told = [this](const Result<std::uint32_t>& level) {
+      // Only a node of an earlier release refuses a gateway.
+      if (!level && level.error().code != ErrorCode::unauthorized) return on_error(level.error());
+      if (level && (*level == 0 || *level >= images::kLevelOfRememberedTags)) depot_.remembers_tags = true;
+      store();
+    };
+    depot_.context.clients.control.admin().feature_level().then(outcome<std::uint32_t>(told));
   }
 
   void store() {
@@ -65,7 +83,8 @@ class ManifestChange final : public Call {
         .bytes = std::move(body_),
         .movable_tags = depot_.context.options.registry.movable_tags,
         .pushed = {visit_.caller ? visit_.caller->principal.substr(broker::kUserPrefix.size()) : "",
-                   depot_.context.clock.wall().count()}};
+                   depot_.context.clock.wall().count()},
+        .remembers_tags = depot_.remembers_tags};
     auto done = step<images::StoredManifest>([this](const images::StoredManifest& stored) { confirm(stored); });
     auto job = [images = depot_.store, push = std::move(push), done = std::move(done)]() mutable {
       images.put_manifest(std::move(push), std::move(done));

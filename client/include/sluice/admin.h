@@ -421,6 +421,8 @@ class Admin {
   Pending<PlatformInfo> platform(Timeout timeout = {}) const;
   /// Returns the nodes of the cluster.
   Pending<ClusterInfo> cluster(Timeout timeout = {}) const;
+  /// Returns only ClusterStatus::level. A gateway's permissions are enough for it, except at a node up to release 0.3.0.
+  Pending<std::uint32_t> feature_level(Timeout timeout = {}) const;
   /// Returns all members and the state of their replicas (sluice/cluster.h). This call and the next five fail with
   /// `unsupported` if the node is of an earlier release.
   Pending<sluice_cluster::ClusterStatus> cluster_status(Timeout timeout = {}) const;

@@ -4,22 +4,26 @@ namespace sluice::native::pb {
 void ClusterStatus::Clear() {
   proto::clear(with_balance_);
   proto::clear(with_archive_);
+  proto::clear(only_level_);
 }
 std::size_t ClusterStatus::ByteSizeLong() const {
   std::size_t size = 0;
   size += proto::Field<proto::Plain, 1>::size(with_balance_);
   size += proto::Field<proto::Plain, 2>::size(with_archive_);
+  size += proto::Field<proto::Plain, 3>::size(only_level_);
   return remember(size);
 }
 std::uint8_t* ClusterStatus::SerializeWithCachedSizesToArray(std::uint8_t* at) const {
   at = proto::Field<proto::Plain, 1>::write(with_balance_, at);
   at = proto::Field<proto::Plain, 2>::write(with_archive_, at);
+  at = proto::Field<proto::Plain, 3>::write(only_level_, at);
   return at;
 }
 bool ClusterStatus::read_field(std::uint32_t tag, proto::Input& in) {
   switch (tag >> 3) {
     case 1: return proto::Field<proto::Plain, 1>::read(tag, in, with_balance_);
     case 2: return proto::Field<proto::Plain, 2>::read(tag, in, with_archive_);
+    case 3: return proto::Field<proto::Plain, 3>::read(tag, in, only_level_);
     default: return in.skip(tag);
   }
 }

@@ -12,6 +12,10 @@ static constexpr int kWithArchiveFieldNumber = 2;
 void clear_with_archive() { proto::clear(with_archive_); }
 bool with_archive() const { return with_archive_; }
 void set_with_archive(bool value) { with_archive_ = value; }
+static constexpr int kOnlyLevelFieldNumber = 3;
+void clear_only_level() { proto::clear(only_level_); }
+bool only_level() const { return only_level_; }
+void set_only_level(bool value) { only_level_ = value; }
 void Clear() override;
 std::size_t ByteSizeLong() const override;
 std::uint8_t* SerializeWithCachedSizesToArray(std::uint8_t* at) const override;
@@ -20,6 +24,7 @@ bool read_field(std::uint32_t tag, proto::Input& in) override;
  private:
 bool with_balance_{};
 bool with_archive_{};
+bool only_level_{};
 };
 class ClusterArchive final : public ProtoMessage {
  public:

@@ -91,6 +91,27 @@ TEST_F(Removals, ARunningImageIsSparedWithAllItsParts) {
   }
 }
 
+TEST_F(Removals, ARunningTagSparesItsEarlierImages) {
+  const std::string index = push(push(index_of({push_image({"a"})}), "latest"), "1");
+  const std::string untagged = push_image({"b"}, "latest"), other = push_image({"c"}, "2");
+  push_image({"d"}, "latest");
+  running = {"latest"};
+  const Removal idle = *plan_delete(repository(), digest_of(untagged));
+  EXPECT_EQ(fault_of(check_not_running(idle, running).error_or({})), Fault::image_running);
+  EXPECT_TRUE(remove(digest_of(untagged)).spared.at(0).is_running);
+  EXPECT_EQ(prune(0).manifests, Texts{digest_of(other)});
+  EXPECT_TRUE(remove("1").manifests.empty());
+  EXPECT_TRUE(keeps(index) && keeps("a") && keeps("b"));
+  running.clear();
+  EXPECT_EQ(prune(1).manifests.size(), 3U);
+}
+
+TEST_F(Removals, NoTagIsRememberedBelowItsFeatureLevel) {
+  remembers_tags = false;
+  const std::string image = push_image({"a"}, "latest");
+  EXPECT_EQ(get(manifest_key(name, digest_of(image)))->value.find(" tags="), std::string::npos);
+}
+
 TEST_F(Removals, OnlyTheTagGoesIfSomethingElseNeedsTheManifest) {
   const std::string image = push(push_image({"a"}, "1"), "stable");
   EXPECT_EQ(remove("1").spared.at(0).reason, "it also has the tag stable");

@@ -52,7 +52,8 @@ class Shelf : public Index {
     for (const std::string& bytes : blobs) EXPECT_TRUE(add(plan_link(*this, name, digest_of(bytes)), bytes.size()));
   }
   Result<Addition> plan_push(const std::string& bytes, const std::string& tag = "") const {
-    const ManifestPush push{name, tag.empty() ? digest_of(bytes) : tag, {}, "", bytes, {"latest"}, {"ci", now_ms}};
+    const ManifestPush push{
+        name, tag.empty() ? digest_of(bytes) : tag, {}, "", bytes, {"latest"}, {"ci", now_ms}, remembers_tags};
     return check_push(push).and_then([&](const CheckedPush& checked) { return plan_manifest(*this, push, checked); });
   }
   std::string push(const std::string& bytes, const std::string& tag = "") {
@@ -82,6 +83,7 @@ class Shelf : public Index {
 
   std::string name = "shop/orders";  ///< of the repository that the calls use
   std::int64_t now_ms = 0;           ///< also the last revision
+  bool remembers_tags = true;
   std::function<void()> after_listing;
 
  private:

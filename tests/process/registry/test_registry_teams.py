@@ -30,6 +30,15 @@ class TwoTeams(GuardedRegistryTest):
         self.local("image collect --now --watch 0")
         self.assertEqual(self.shop.pull(ORDERS, "2"), [SECRET])
 
+    def test_a_running_image_stays_after_its_tag_has_moved(self) -> None:
+        earlier = self.shop.push(ORDERS, "latest", b"earlier")
+        self.local("service register orders --address 127.0.0.1:8080 --version latest")
+        self.shop.push(ORDERS, "latest", b"later")
+        self.assert_error(self.shop.ask("DELETE", f"{ORDERS}/manifests/{digest_of(earlier)}"), 403, "DENIED", "runs version latest")
+        prune = f"image prune {ORDERS} --untagged --keep 0 --yes -o json"
+        self.assertEqual(self.local(prune).json()["manifests"], [])
+        self.assertEqual(self.local(prune + " --even-running").json()["manifests"], [digest_of(earlier)])
+
     def test_mounts_manifests_and_lists_reach_no_content_of_the_other_team(self) -> None:
         self.shop.push(ORDERS, None, b"sbom", subject=descriptor(self.image))
         self.blog.push(POSTS, "1", subject=descriptor(self.image))
