@@ -252,7 +252,7 @@ Result<void> Recovery::finish_commits() {
     for (const auto& [id, row] : open_transactions_in(view_, replica(group)))
       for (const PartitionId& partition : row.partitions)
         if (done && row.state == TransactionState::prepare_commit)
-          done = mend_all([&](Replica& one) { return mend_commit(one, partition, row.marker(LeaderEpoch(0))); });
+          done = mend_all([&](Replica& one) { return mend_commit(one, partition, commit_marker_of(row)); });
   return done;
 }
 

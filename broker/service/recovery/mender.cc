@@ -102,7 +102,7 @@ bool Mender::survey_transactions(Replica& leader, pb::RecoveryAnswer& answer) {
     }
     for (const PartitionId& partition : row.partitions)
       if (row.state == TransactionState::prepare_commit && (leader.is_closed() || is_closed(partition)))
-        add_mended(answer, partition).set_marker(std::string(as_text(encode_marker(row.marker(LeaderEpoch(0)), 0))));
+        add_mended(answer, partition).set_marker(std::string(as_text(encode_marker(commit_marker_of(row), 0))));
   }
   return are_decided;
 }

@@ -132,11 +132,22 @@ std::vector<std::pair<std::string, TransactionRow>> open_transactions_in(const C
   return rows;
 }
 
+/// While a commit is prepared, `previous` is its writer if the epoch has risen, and otherwise empty.
+Marker commit_marker_of(const TransactionRow& row) {
+  Marker marker = row.marker(LeaderEpoch(0));
+  marker.producer_epoch = row.previous.value_or(row.in_markers).epoch;
+  return marker;
+}
+
 Mends mend_commit(Replica& replica, const PartitionId& partition, const Marker& marker) {
   const Partition* const found = replica.find(partition);
   if (found == nullptr || !found->state.transaction_starts().contains(marker.producer)) return {};
   const auto wanted = found->state.check_marker(marker);
-  return wanted && !*wanted ? Mends() : Mends{{marker, partition}};
+  BatchHeader of_writer;
+  of_writer.producer_id = marker.producer;
+  of_writer.producer_epoch = marker.producer_epoch;
+  if (wanted && (!*wanted || !found->state.continues_transaction(of_writer))) return {};
+  return {{marker, partition}};
 }
 
 Mends mend_transactions(const ClusterView& view, Replica& replica, WallTime now) {

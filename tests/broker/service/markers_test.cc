@@ -2,6 +2,7 @@
 #include "broker/core/topics/coordinator_topics.h"
 #include "broker/core/transactions/transaction_row.h"
 #include "broker/service/cluster/question_handlers.h"
+#include "broker/service/recovery/mending.h"
 #include "broker/service/transactions/orphan_watch.h"
 #include "tests/broker/shard/shard_machine.h"
 
@@ -59,6 +60,27 @@ TEST_F(Markers, AreNeverPartOfARun) {
       Isolation::read_committed);
   m.run_until([&] { return read.has_value(); });
   EXPECT_EQ(read->value().aborted, (std::vector<AbortedTransaction>{{ProducerId(1), Offset(21), Offset(41)}}));
+}
+
+TEST_F(Markers, OfARecoveryCommitNoTransactionOfAnotherEpoch) {
+  m.replica().produce(batch(0, 1));
+  await_end(1);
+  const auto is_committed_by = [this](std::int16_t epoch, TransactionVersion version) {
+    TransactionRow row;
+    row.state = TransactionState::prepare_commit;
+    row.number = 2;
+    row.producer = {ProducerId(1), epoch};
+    if (version == TransactionVersion::v2) {
+      row.previous = row.producer;
+      ++row.producer.epoch;
+    }
+    row.in_markers = row.producer;
+    return !mend_commit(m.replica(), ShardMachine::partition(), commit_marker_of(row)).empty();
+  };
+  for (const TransactionVersion version : {TransactionVersion::v1, TransactionVersion::v2}) {
+    EXPECT_TRUE(is_committed_by(0, version));
+    EXPECT_FALSE(is_committed_by(1, version)) << "the partition has missed the abort that raised the epoch";
+  }
 }
 
 TEST_F(Markers, LetNoBatchTakeThePlaceOfARefusedOne) {
