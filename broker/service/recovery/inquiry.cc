@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "broker/archive/part.h"
+#include "broker/archive/group_fill.h"
 #include "broker/archive/series.h"
 #include "broker/core/cluster/cluster_words.h"
 #include "broker/service/archive/archive_rows.h"
@@ -19,15 +19,25 @@ namespace {
 constexpr Nanos kLostAfter = std::chrono::seconds(10);
 constexpr Nanos kPartsAreCheckedWithin = std::chrono::seconds(15);
 
-/// False also if the store can't tell.
-bool lacks_objects(archive::Site& site, RaftGroupId group, const GroupRestart& restart) {
+/// A part whose check goes on. An error that is no loss means that the store can't tell.
+using CheckedPart = Result<std::shared_ptr<archive::GroupFill>>;
+
+/// One listing finds the missing objects, also of a part that is too large to read in time.
+CheckedPart open_listed_part(archive::Site& site, RaftGroupId group, const GroupRestart& restart) {
   const archive::GroupFolder folder{restart.series, group};
-  const auto part = archive::read_part(site, folder, archive::object_of(part_of(restart).object()));
-  if (!part) return archive::is_loss(part.error());
+  CheckedPart part = archive::GroupFill::open(site, folder, archive::object_of(part_of(restart).object()), "");
+  if (!part) return part;
   const auto listing = site.store.list(folder.path());
-  return listing && std::ranges::any_of(part->objects(), [&](const archive::ObjectRef& object) {
-           return !archive::is_listed(*listing, folder, object);
-         });
+  for (std::size_t nth = 0; listing && nth < (*part)->objects(); ++nth)
+    if (!archive::is_listed(*listing, folder, (*part)->object(nth)))
+      return fail(Errc::not_found, "an object is missing");
+  return part;
+}
+
+CheckedPart read_object_of(archive::Site& site, const std::shared_ptr<archive::GroupFill>& part, std::size_t nth) {
+  if (const auto read = part->fetch(site, nth); !read) return fail(read.error());
+  if (part->is_lost(nth)) return fail(Errc::corrupt, "an object is damaged");
+  return part;
 }
 
 class Inquiry : public std::enable_shared_from_this<Inquiry> {
@@ -140,7 +150,7 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
     return restart;
   }
 
-  /// A part that lacks objects must not replace a replica, which may have their records.
+  /// A part with missing or damaged objects must not replace a replica, which may have their records.
   void check_parts(const MemberPoll& answers, std::vector<PlannedRestart> closing) {
     std::set<RaftGroupId> replacing;
     for (const PlannedRestart& one : choose_sources(context_, answers, closing))
@@ -149,19 +159,36 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
         replacing.insert(one.group);
     archive::Workers* const workers = context_.service<ArchiveService>().workers();
     if (replacing.empty() || workers == nullptr) return decide(answers, closing);
-    const auto go_on = [weak = weak_from_this(), answers](const std::vector<PlannedRestart>& checked) {
-      if (const auto self = weak.lock(); self && !std::exchange(self->has_checked_parts_, true))
-        self->decide(answers, checked);
-    };
-    context_.clock.call_after(kPartsAreCheckedWithin, [kept = shared_from_this(), go_on, closing] { go_on(closing); });
-    workers->run(
-        archive::Workers::Lane::control,
-        [replacing, closing](archive::Site& site) mutable {
-          for (PlannedRestart& one : closing)
-            if (replacing.contains(one.group) && lacks_objects(site, one.group, one.restart)) one.restart.part.clear();
-          return closing;
-        },
-        go_on);
+    answers_ = answers;
+    closing_ = std::move(closing);
+    unchecked_ = std::move(replacing);
+    context_.clock.call_after(kPartsAreCheckedWithin, [self = shared_from_this()] {
+      if (!std::exchange(self->unchecked_, {}).empty()) self->decide(self->answers_, self->closing_);
+    });
+    for (const PlannedRestart& one : closing_)
+      if (unchecked_.contains(one.group))
+        workers->run(
+            archive::Workers::Lane::control,
+            [one](archive::Site& site) { return open_listed_part(site, one.group, one.restart); },
+            [weak = weak_from_this(), group = one.group](const CheckedPart& part) {
+              if (const auto self = weak.lock()) self->check_objects(group, part, 0);
+            });
+  }
+
+  /// Each object is a job of its own, so the reading ends with the time for it.
+  void check_objects(RaftGroupId group, const CheckedPart& part, std::size_t from) {
+    if (!unchecked_.contains(group)) return;
+    if (part && from < (*part)->objects())
+      return context_.service<ArchiveService>().workers()->run(
+          archive::Workers::Lane::data,
+          [fill = *part, from](archive::Site& site) { return read_object_of(site, fill, from); },
+          [weak = weak_from_this(), group, from](const CheckedPart& read) {
+            if (const auto self = weak.lock()) self->check_objects(group, read, from + 1);
+          });
+    if (!part && archive::is_loss(part.error()))
+      std::ranges::find(closing_, group, &PlannedRestart::group)->restart.part.clear();
+    unchecked_.erase(group);
+    if (unchecked_.empty()) decide(answers_, closing_);
   }
 
   /// Two nodes acknowledge a write from one disk.
@@ -254,7 +281,10 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
   std::string series_;
   Result<pb::ArchiveManifest> manifest_;  ///< empty without an archive
   std::set<RaftGroupId> led_;
-  bool has_checked_parts_ = false;
+  // These are set while parts are checked.
+  MemberPoll answers_;
+  std::vector<PlannedRestart> closing_;
+  std::set<RaftGroupId> unchecked_;
 };
 
 }  // namespace

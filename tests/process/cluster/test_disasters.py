@@ -167,7 +167,7 @@ class LostNodes(ArchiveTest):
         wait_until(lambda: committed(self.node, partitions=partitions) == [b"new"] * 14, "no half of the transaction", LIMIT_S, 0.5)
         self.assertEqual(len(self.await_whole(self.node)["nodes"]), 3)
 
-    def test_a_part_without_its_objects_does_not_replace_a_lagging_replica(self):
+    def test_a_part_with_damaged_or_missing_objects_does_not_replace_a_lagging_replica(self):
         nodes = self.listed_nodes(5)
         lagging, *lost = holders_of_a_group(nodes)
         self.node = next(node for node in nodes if node not in (lagging, *lost))
@@ -182,10 +182,14 @@ class LostNodes(ArchiveTest):
         lagging.start()
         command = ("cluster", "recover", "--lost", ",".join(str(id_of(node)) for node in lost))
         wait_until(lambda: b"Group 1 begins again from the archive" in self.run_cli(*command, "--dry-run").out, "the part is newer", LIMIT_S)
-        for name in self.objects():
-            if name.endswith("-pack") and "/group-1/" in name:
-                self.remove_object(name)
-        self.assertIn(f"Group 1 begins again from its replica on node {id_of(lagging)}", self.ok(*command, "--yes").out.decode())
+        packs = [self.folder / name for name in self.objects() if name.endswith("-pack") and "/group-1/" in name]
+        from_replica = f"Group 1 begins again from its replica on node {id_of(lagging)}"
+        for pack in packs:
+            pack.write_bytes(pack.read_bytes()[:-4] + b"flip")
+        self.assertIn(from_replica, self.ok(*command, "--dry-run").out.decode())
+        for pack in packs:
+            pack.unlink()
+        self.assertIn(from_replica, self.ok(*command, "--yes").out.decode())
 
     def test_three_nodes_do_not_become_two(self):
         nodes = self.listed_nodes(3, **{"archive.url": ""})
