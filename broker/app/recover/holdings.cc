@@ -7,10 +7,13 @@
 #include <charconv>
 
 #include "broker/core/commands.h"
+#include "broker/group/checkpoint_file.h"
 #include "protocol/platform/moment.h"
 
 namespace sluice::broker {
 namespace {
+
+constexpr std::ptrdiff_t kMostDoubtfulNamed = 200;
 
 void note_cluster_row(std::string_view key, std::string_view value, Holdings& into) {
   if (const auto name = topic_of_row(key)) {
@@ -19,6 +22,7 @@ void note_cluster_row(std::string_view key, std::string_view value, Holdings& in
     for (const auto* const partitions : {&topic->partitions, &topic->growing})
       for (const PartitionPlacement& placed : *partitions) {
         into.topics[placed.group].insert(topic->name);
+        if (topic->settings.compacts() && !topic->internal) into.compacted[placed.group].insert(topic->name);
         std::uint64_t& lowest = into.epoch_bases.try_emplace(placed.group, UINT64_MAX).first->second;
         lowest = std::min(lowest, static_cast<std::uint64_t>(placed.epoch_base.value));
       }
@@ -57,6 +61,20 @@ class TailReader final : public storage::JournalVisitor {
   Holdings& into_;
 };
 
+/// A member's shards take the checkpoints of any cluster, because they already have the new id. But only a recovery that was
+/// interrupted may have left checkpoints with another id than that of node.json.
+Result<void> note_member_checkpoint(storage::Disk& disk, const NodeIdentity& identity, const Replica& replica,
+                                    Holdings& into) {
+  const auto checkpoint =
+      read_checkpoint(disk, replica.directory() + "/" + checkpoint_file_name(replica.checkpoint_index()));
+  if (!checkpoint) return fail(checkpoint.error());
+  if (checkpoint->entries_from != storage::JournalMark{}) into.copied.insert(replica.group());
+  if (checkpoint->cluster_id == identity.cluster_id || identity.has_need(kNeedsRecovering)) return {};
+  return fail(Errc::corrupt, fmt::format("nothing was done, because {} is of cluster {}, but node.json names cluster "
+                                         "{}; put the node's own files back",
+                                         replica.directory(), checkpoint->cluster_id, identity.cluster_id));
+}
+
 /// Returns the place of the directory with the newest log. Of equal ones, the first wins.
 std::optional<std::size_t> newest_holder(std::span<const Holdings> all, RaftGroupId group) {
   std::optional<std::size_t> best;
@@ -73,8 +91,8 @@ std::string ids_text(const std::vector<Id>& ids, std::string_view between) {
   return text;
 }
 
-std::string some_topics_text(const std::set<std::string>& topics) {
-  const auto named = std::min<std::ptrdiff_t>(std::ssize(topics), 5);
+std::string some_topics_text(const std::set<std::string>& topics, std::ptrdiff_t most = 5) {
+  const auto named = std::min<std::ptrdiff_t>(std::ssize(topics), most);
   return fmt::format("{}{}", fmt::join(topics.begin(), std::next(topics.begin(), named), ", "),
                      named == std::ssize(topics) ? "" : fmt::format(" and {} more", std::ssize(topics) - named));
 }
@@ -96,16 +114,20 @@ Error lacking_groups(const std::vector<RaftGroupId>& lacking, const Holdings& co
 
 }  // namespace
 
-Result<Holdings> read_holdings(const NodeIdentity& identity, std::span<const std::unique_ptr<Shard>> shards) {
+Result<Holdings> read_holdings(storage::Disk& disk, const NodeIdentity& identity,
+                               std::span<const std::unique_ptr<Shard>> shards) {
   Holdings holdings{identity.node};
   for (const auto& shard : shards) {
     TailReader tails(*shard, holdings);
     const auto replayed = shard->replay(identity.in_cluster(), &tails);
     if (!replayed) return fail(replayed.error());
     holdings.newest = std::max(holdings.newest, *replayed);
-    for (const auto& replica : shard->replicas())
-      if (replica->checkpoint_index() != LogIndex())
-        holdings.log_ends.try_emplace(replica->group(), replica->log().applied_term(), replica->checkpoint_index());
+    for (const auto& replica : shard->replicas()) {
+      if (replica->checkpoint_index() == LogIndex()) continue;
+      holdings.log_ends.try_emplace(replica->group(), replica->log().applied_term(), replica->checkpoint_index());
+      if (!identity.in_cluster()) continue;
+      if (auto own = note_member_checkpoint(disk, identity, *replica, holdings); !own) return fail(own.error());
+    }
   }
   if (!holdings.log_ends.contains(kControllerGroup)) return holdings;
   auto later_rows = std::exchange(holdings.rows, {});
@@ -134,12 +156,16 @@ Result<ReplicaChoice> choose_replicas(std::span<const Holdings> all, std::uint32
     return fail(Errc::invalid_argument, fmt::format("--accept-lost: the cluster has no group {}; its last one is {}",
                                                     lost.rbegin()->value, choice.groups - 1));
   std::vector<RaftGroupId> lacking;
+  std::set<std::string> doubtful;
   for (RaftGroupId group; group.value < choice.groups; group = group.next()) {
     const auto topics = controller.topics.find(group);
     if (const auto holder = newest_holder(all, group)) {
       const Holdings& from = all[*holder];
       choice.highest_term = std::max(choice.highest_term, from.log_ends.at(group).first);
       if (*holder != 0) choice.taken[*holder].push_back(group);
+      // A catch-up reads its source's live log, where compaction may have dropped a record for one that never arrived.
+      if (from.copied.contains(group) && controller.compacted.contains(group))
+        doubtful.insert(controller.compacted.at(group).begin(), controller.compacted.at(group).end());
       const auto row = controller.rows.find(group);
       if (group != kControllerGroup && row != controller.rows.end() && !row->second.names(from.node))
         choice.notes.push_back(fmt::format("Group {} was moving away from node {}. Nodes {} may have later records.",
@@ -161,6 +187,10 @@ Result<ReplicaChoice> choose_replicas(std::span<const Holdings> all, std::uint32
     }
   }
   if (!lacking.empty()) return fail(lacking_groups(lacking, controller));
+  if (!doubtful.empty())
+    choice.notes.push_back(
+        fmt::format("These compacted topics may lack keys if their replicas were still catching up: {}.",
+                    some_topics_text(doubtful, kMostDoubtfulNamed)));
   for (const auto& [nth, groups] : choice.taken)
     choice.notes.push_back(
         fmt::format("The directory of node {} gives these groups: {}.", all[nth].node.value, ids_text(groups, ", ")));

@@ -29,14 +29,17 @@ struct Holdings {
   NodeId node;
   WallTime newest{0};
   std::map<RaftGroupId, std::pair<Term, LogIndex>> log_ends = {};  ///< empty replicas are left out
-  // These three also count the writes of `_cluster` that are not applied yet, and may fail.
+  std::set<RaftGroupId> copied = {};                               ///< the replicas that have been through a catch-up
+  // The rest also counts the writes of `_cluster` that are not applied yet, and may fail.
   std::map<RaftGroupId, GroupRow> rows = {};
-  std::map<RaftGroupId, std::set<std::string>> topics = {};  ///< that have partitions in a group
-  std::map<RaftGroupId, std::uint64_t> epoch_bases = {};     ///< the lowest one of these partitions
+  std::map<RaftGroupId, std::set<std::string>> topics = {};     ///< that have partitions in a group
+  std::map<RaftGroupId, std::uint64_t> epoch_bases = {};        ///< the lowest one of these partitions
+  std::map<RaftGroupId, std::set<std::string>> compacted = {};  ///< among these topics, without the broker's own
 };
 
-/// Replays the journals of a directory's shards. Errors: those of a start.
-Result<Holdings> read_holdings(const NodeIdentity& identity, std::span<const std::unique_ptr<Shard>> shards);
+/// Replays the journals of a directory's shards. Errors: those of a start, also for a checkpoint of another cluster.
+Result<Holdings> read_holdings(storage::Disk& disk, const NodeIdentity& identity,
+                               std::span<const std::unique_ptr<Shard>> shards);
 
 struct ReplicaChoice {
   std::uint32_t groups = 0;  ///< of the cluster

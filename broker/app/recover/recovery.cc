@@ -55,7 +55,7 @@ Result<WallTime> Recovery::read() {
   for (std::size_t nth = all.size(); nth-- > 0;) {
     const StoppedNode node = nth == 0 ? StoppedNode{settings_, found_} : sources_.others[nth - 1];
     open_shards(node);
-    auto holdings = read_holdings(node.identity, shards_);
+    auto holdings = read_holdings(seams_.disk, node.identity, shards_);
     if (!holdings)
       return nth == 0 ? fail(holdings.error()) : fail("--from " + node.settings.data_dir, holdings.error());
     all[nth] = *std::move(holdings);

@@ -47,6 +47,17 @@ TEST_F(ChoiceOfReplicas, AReplicaThatWasLeavingIsBetterThanNone) {
   EXPECT_EQ(choice.notes.at(0), "Group 1 was moving away from node 1. Nodes 2, 3, 4 may have later records.");
 }
 
+TEST_F(ChoiceOfReplicas, CompactedTopicsAreNamedIfTheChosenReplicaWasCopied) {
+  all_[0].compacted[kUsed] = {"prices"};
+  all_[0].log_ends[kUsed] = {Term(2), LogIndex(6)};
+  all_[1].log_ends[kUsed] = {Term(2), LogIndex(5)};
+  all_[1].copied = {kUsed};
+  EXPECT_EQ(choose().value().notes.size(), 1U) << "only that the group was moving";
+  all_[0].copied = {kUsed};
+  EXPECT_EQ(choose().value().notes.back(),
+            "These compacted topics may lack keys if their replicas were still catching up: prices.");
+}
+
 TEST_F(ChoiceOfReplicas, TheNewestControllerSaysWhatIsLacking) {
   all_[1].log_ends[kControllerGroup].second = LogIndex(11);
   all_[1].topics[kUnused] = {"late"};

@@ -106,6 +106,27 @@ class Survivor(NodesTest):
         self.ok("topic", "describe", "t", SLUICE_BROKER=f"{login}@{self.broker_text()}")
         self.assertEqual(self.run_cli("topic", "list").status, 77)
 
+    def test_compacted_topics_are_named_after_a_catch_up(self):
+        first = self.machine()
+        self.topic("orders")
+        self.ok("kv", "put", self.topic("prices", "--compact"), "apple", "3")
+        second = self.join(self.machine())
+        self.await_whole(first, second)
+        second.terminate()
+        self.assertIn("may lack keys if their replicas were still catching up: prices.", recover(second)[1])
+
+    def test_checkpoints_of_another_cluster_are_refused_unless_a_recovery_has_begun(self):
+        node = self.machine()
+        self.at(node, "cluster", "invite")
+        node.terminate()
+        own = identity(node)
+        mixed = own | {"cluster_id": "A" * len(own["cluster_id"])}
+        (node.data / "node.json").write_text(json.dumps(mixed))
+        status, _, err = recover(node, "--yes")
+        self.assertEqual((status != 0, f"is of cluster {own['cluster_id']}" in err, identity(node)), (True, True, mixed), err)
+        (node.data / "node.json").write_text(json.dumps(mixed | {"needs": ["cluster", "recovering"]}))
+        self.assertEqual(recover(node, "--yes")[0], 0)
+
     def test_groups_that_have_lost_different_tails_are_mended(self):
         node = self.machine()
         self.topic("early", "--partitions", "2")
