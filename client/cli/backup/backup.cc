@@ -21,6 +21,7 @@
 #include "client/cli/base/moment.h"
 #include "client/cli/verbs.h"
 #include "protocol/platform/bucket_names.h"
+#include "protocol/platform/recovered_epochs.h"
 
 namespace sluice::cli {
 namespace {
@@ -202,6 +203,16 @@ void note_what_is_left_out(const Session& session, const Client& client) {
   if (has_users_or_rules(session, client)) session.note("users and rules are not in the backup; --all adds them");
 }
 
+/// A restore compares its leader epochs with those that consumers have seen. No consumer has seen the raised ones of a drill.
+void forget_epochs_of_drill(const Session& session, const Admin& admin, Backup& backup) {
+  if (std::ranges::none_of(backup.topics,
+                           [](const BackupTopic& one) { return one.leader_epoch >= kLeastRecoveredEpoch; }))
+    return;
+  const auto report = admin.report(session.timeout()).get();
+  if (!report || std::ranges::count(report->notices, "drill", &BrokerProblem::code) == 0) return;
+  for (BackupTopic& topic : backup.topics) topic.leader_epoch = -1;
+}
+
 int complain_of_names(const Session& session, const Admin& admin, const std::vector<std::string>& names,
                       const Error& error) {
   const auto exists = [&](const std::string& topic) {
@@ -239,6 +250,7 @@ int back_up(Session& session, const BackupOptions& given) {
   Backup backup{cluster->cluster_id, wall_ms(), {}, {}};
   if (auto problem = enter_topics(session, admin, *topics, backup))
     return session.complain(problem->what, problem->next);
+  forget_epochs_of_drill(session, admin, backup);
   if (auto problem = check_reach(session, admin, backup))
     return session.complain(problem->what + "; there is no backup", problem->next);
   for (const TopicInfo& topic : *topics)

@@ -62,7 +62,7 @@ struct BackupTopic {
   std::vector<Setting> settings;
   std::vector<BackupPartition> partitions;
   std::vector<TopicSchema> schemas = {};
-  std::int32_t leader_epoch = -1;  ///< the highest one of its partitions
+  std::int32_t leader_epoch = -1;  ///< the highest one of its partitions; -1 for a drill
   /// Whether its cleanup.policy has this word.
   bool has_policy(std::string_view word) const;
   bool has_gaps() const;

@@ -4,7 +4,7 @@ import itertools
 import os
 
 import clients
-from broker import wait_until
+from broker import run_to_end, wait_until
 from cli import CliTest
 from confluent_kafka import TopicPartition
 from gaps import GapsSetUp
@@ -137,6 +137,16 @@ class RunningPrograms(NodesTest):
         os.rename(new.data, old.data)
         old.start()
         self.assertIn(b"a\n", read_until(b"b\n"))
+
+    def test_a_restore_warns_of_the_epochs_of_a_recovered_installation(self):
+        old = self.machine()
+        self.ok("produce", "t", "saved", "--create")
+        old.terminate()
+        self.assertEqual(run_to_end("recover", "--yes", *old.command()[1:], limit_s=clients.LIMIT_S)[0], 0)
+        old.start()
+        self.ok("backup", self.scratch / "copy")
+        self.node = self.machine()
+        self.assertIn("the leader epochs of 't' are not above", self.ok("restore", self.scratch / "copy").err)
 
     def test_a_restore_says_that_revisions_come_again(self):
         self.machine()

@@ -9,9 +9,10 @@ import unittest.mock
 import clients
 from archive_case import KEY, ArchiveTest, RoundTrip
 from broker import run_to_end, wait_until
+from native_client import NativeClient
 from nodes import copy_data, probe, return_to
 from s3_mock import S3Mock
-from transactions import Writer, committed
+from transactions import Writer, ask, committed, parts
 
 
 class InFolder(RoundTrip, ArchiveTest):
@@ -163,6 +164,18 @@ class Restores(WithOrders):
         self.point()
         self.recover("--yes", "--drill", node=drill, says=[self.first, "unfinished restore"])
         self.assertEqual(clients.values(drill.start(), "orders"), [b"readable text"])
+
+    def test_a_topic_comes_back_from_a_drill_with_a_later_epoch_and_no_warning(self):
+        with NativeClient(self.node.native_port) as client:
+            epoch = client.ask("LAYOUT", names=["orders"])[0].topics[0].partitions[0].leader_epoch
+        self.ok("topic", "delete", "orders", "--yes")
+        drill = self.machine(start=False)
+        self.recover("--yes", "--drill", node=drill)
+        self.at(drill.start(), "backup", self.scratch / "copy", "orders")
+        self.assertNotIn("epochs", self.ok("restore", self.scratch / "copy").err)
+        # A Kafka consumer goes back to the end of the epoch that it has read.
+        [part] = parts(ask(self.node, "OffsetForLeaderEpoch", [("orders", [(0, -1, epoch)])]))
+        self.assertEqual((part["error"], part["end"]), (0, 0))
 
     def test_a_drill_has_the_named_topics_and_stays_alone(self):
         self.ok("produce", self.topic("other", "--partitions", "1"), "left out")
