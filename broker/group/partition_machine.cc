@@ -96,6 +96,8 @@ std::optional<Result<std::uint64_t>> PartitionMachine::apply(const Command& comm
     if (partition == nullptr) return unknown(reserve->partition);
     group_.before_change(*partition);
     partition->state.apply_reserve_offsets(reserve->upto);
+    // Only a recovery reserves in a closed group, whose leader must not issue these offsets when it opens.
+    if (group_.closed && partition->memory) memory_.begin_life(*partition, false);
     return Result<std::uint64_t>(0);
   }
   const auto* const advance = std::get_if<AdvanceStartCommand>(&command);

@@ -130,8 +130,10 @@ Result<void> Recovery::mend_groups() {
   };
   Result<void> done = finish_commits();
   if (done) done = mend_all([&](Replica& one) { return mend_transactions(view_, one, now); });
-  for (const RaftGroupId group : all_groups(single_))
+  for (const RaftGroupId group : all_groups(single_)) {
     if (done) done = apply(group, {forget_all_producers(replica(group))});
+    if (done) done = apply(group, raise_memory_offsets(replica(group), leaps_));
+  }
   for (const auto& [name, topic] : view_.topics())
     if (done) done = mend_topic(topic);
   if (done) done = mend_all([&](Replica& one) { return mend_members(view_, one, now); });

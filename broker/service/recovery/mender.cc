@@ -78,7 +78,11 @@ Mends Mender::needs_of(Replica& leader, const pb::RecoveryQuestion& question, Pr
     mends = mend_transactions(view, leader, now);
     if (mends.empty()) mends = mend_members(view, leader, now);
     progress.has_ended = mends.empty();
-    if (mends.empty()) mends.push_back(forget_all_producers(leader));
+    if (mends.empty()) {
+      Leaps leaps(now, std::chrono::seconds(10));
+      mends = raise_memory_offsets(leader, leaps);
+      mends.push_back(forget_all_producers(leader));
+    }
   } else if (pass == positions) {
     std::map<PartitionId, std::optional<Offset>> ends;
     for (const auto& told : question.partitions()) ends[id_of(told)] = Offset(told.end());

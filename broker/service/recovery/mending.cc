@@ -13,6 +13,8 @@ namespace sluice::broker {
 namespace {
 
 constexpr int kRowsAtOnce = 250;
+/// No partition of a memory topic is faster on average. The offsets stay below 2^53, so that readers of JSON get them exactly.
+constexpr std::uint64_t kMemoryOffsetsASecond = 1U << 22;
 
 std::vector<const Partition*> coordinators_in(const ClusterView& view, Replica& replica, std::string_view name) {
   std::vector<const Partition*> found;
@@ -169,6 +171,19 @@ Mends mend_transactions(const ClusterView& view, Replica& replica, WallTime now)
 }
 
 Mend forget_all_producers(const Replica& replica) { return {ExpireProducersCommand{replica.group_time_ms() + 1}}; }
+
+// ---- Memory topics ----
+
+Mends raise_memory_offsets(const Replica& replica, Leaps& leaps) {
+  Mends mends;
+  for (const auto& [id, partition] : replica.partitions()) {
+    if (!partition->state.in_memory()) continue;
+    const auto seconds = static_cast<std::uint64_t>(partition->state.reserved_end().value) / kMemoryOffsetsASecond;
+    const auto upto = static_cast<std::int64_t>((seconds + leaps.from(seconds)) * kMemoryOffsetsASecond);
+    mends.push_back({ReserveOffsetsCommand{id, Offset(upto)}});
+  }
+  return mends;
+}
 
 // ---- Consumer groups ----
 

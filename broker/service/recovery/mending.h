@@ -5,6 +5,7 @@
 #include <functional>
 #include <variant>
 
+#include "broker/core/cluster/leaps.h"
 #include "broker/core/transactions/transaction_row.h"
 #include "broker/group/replica.h"
 
@@ -34,6 +35,8 @@ Mends mend_commit(Replica& replica, const PartitionId& partition, const Marker& 
 Mends mend_transactions(const ClusterView& view, Replica& replica, WallTime now);
 /// A known producer whose last batches are lost would get a fatal error. An unknown one may begin at any sequence.
 Mend forget_all_producers(const Replica& replica);
+/// A memory topic issues no offset twice, but the lost tail may have reserved further ones. Apply these changes only once.
+Mends raise_memory_offsets(const Replica& replica, Leaps& leaps);
 
 /// The rows with which queues claim their names among the consumer groups.
 Mends mend_claims(const ClusterView& view, Replica& replica, WallTime now);

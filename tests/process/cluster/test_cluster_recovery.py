@@ -201,6 +201,19 @@ class OldCopy(NodesTest):
             epochs.append(epoch(node))
         self.assertEqual((epochs, revisions), (sorted(set(epochs)), sorted(set(revisions))))
 
+    def test_a_memory_topic_issues_no_offset_again(self):
+        node = self.machine()
+        self.topic("live", "--partitions", "1", "--set", "storage=memory")
+        node.terminate()
+        copy = copy_data(node)
+        clients.produce(node.start(), "live", ["lost"])
+        [(_, lost)] = clients.produce(node.restart(), "live", ["lost"])
+        node.kill()
+        return_to(node, copy)
+        self.assertEqual(recover(node, "--yes")[0], 0)
+        [(_, new)] = clients.produce(node.start(), "live", ["new"])
+        self.assertTrue(lost < new < 2 ** 53, (lost, new))
+
     def test_a_new_job_has_another_unique_id_than_a_lost_one(self):
         def ids():
             self.ok("produce", "t", "job")

@@ -199,6 +199,7 @@ class LostNodes(ArchiveTest):
     def test_a_restore_on_several_nodes_needs_no_marker(self):
         nodes = self.listed_nodes(3)
         self.topic("orders", "--partitions", "1")
+        self.topic("live", "--partitions", "1", "--set", "storage=memory")
         values = self.fill()
         self.point()
         for node in nodes:
@@ -210,6 +211,7 @@ class LostNodes(ArchiveTest):
         self.start_all(nodes)
         self.await_whole(self.node)
         self.assertTrue(clients.values(self.node, "orders") == values)
+        self.assertGreater(clients.produce(self.node, "live", [b"new"])[0][1], 2 ** 50, "a memory topic skips the offsets that may be lost")
 
     def test_two_survivors_take_the_missing_groups_from_the_archive(self):
         nodes = self.listed_nodes(5)
