@@ -38,8 +38,12 @@ std::optional<Result<std::uint64_t>> TableMachine::apply(const Command& command,
 }
 
 Result<std::uint64_t> TableMachine::apply_write(const WriteTableCommand& write, std::int64_t time_ms) {
-  if (group_.id == kControllerGroup && is_platform_table(write.table) && !tables_.contains(write.table))
+  if (group_.id == kControllerGroup && is_platform_table(write.table) && !tables_.contains(write.table)) {
     add(write.table);
+    const TableRow* const row = find(kClusterTable)->find(std::string(kSkippedRevisionsKeys) + write.table);
+    if (const std::int64_t skipped = row == nullptr ? 0 : decode_number_row(row->value).value_or(0); skipped > 0)
+      tables_.at(write.table).skip_revisions(static_cast<std::uint64_t>(skipped));
+  }
   const auto it = tables_.find(write.table);
   if (it == tables_.end())
     return fail(Errc::not_found, fmt::format("group {} has no table {}", group_.id.value, write.table));

@@ -38,7 +38,7 @@ inline constexpr std::string_view kNeedsIssuers = "issuers";
 inline constexpr std::string_view kNeedsSpools = "spools";
 /// `_auth` may have the issuers and key sets that came with level 3.
 inline constexpr std::string_view kNeedsWideIssuers = "wide-issuers";
-/// `_cluster` may have the row of the archive, which a recovery must remove.
+/// `_cluster` may have the row of the archive, which a recovery must remove, or rows of skipped revisions.
 inline constexpr std::string_view kNeedsArchive = "archive";
 /// The journal may have entries of direct writes that a start needs. A clean stop removes it. This is the last StoredKind.
 inline constexpr std::string_view kNeedsRuns = "runs";

@@ -16,7 +16,6 @@ namespace {
 
 /// Leader epochs have 31 bits, and follow the clock. A wrong one would use them up.
 constexpr std::chrono::years kOldestRecoverable{10};
-constexpr std::uint64_t kRevisionsASecond = 1U << 20;
 
 NodeIdentity single_node_of(NodeIdentity identity, Random& random) {
   if (!identity.in_cluster()) return identity;

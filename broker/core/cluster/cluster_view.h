@@ -12,6 +12,7 @@
 //   balance_paused   NumberRow       the wall time since which balancing is paused; absent: it is not
 //   archive          ArchiveRow      see archive/archive_row.proto
 //   recovery         RecoveryRow     see recovery_row.proto
+//   skipped_revisions/TABLE          see tables/tables.h
 //   level            NumberRow       see levels.h; a single node has none
 //   log_level/ID     LogLevelRow     see log_level_row.h
 //   default/NAME     text            see topic_defaults.h

@@ -5,6 +5,7 @@
 
 #include <array>
 #include <cstddef>
+#include <cstdint>
 #include <string_view>
 
 namespace sluice::broker {
@@ -22,6 +23,12 @@ inline constexpr std::string_view kRemovedKeys = ".sluice/removed/";
 /// Users, rules and the policy (access/rows.h).
 inline constexpr std::string_view kAuthTable = "_auth";
 inline constexpr std::array kPlatformTables = {kConfigTable, kDiscoveryTable, kAuthTable};
+
+/// With a table's name, the NumberRow of `_cluster` that has the number of revisions that its first write skips. Only an
+/// installation that was recovered has such rows, from level 3 on.
+inline constexpr std::string_view kSkippedRevisionsKeys = "skipped_revisions/";
+/// A recovery takes this for the highest average rate of a table (cluster/leaps.h).
+inline constexpr std::uint64_t kRevisionsASecond = 1U << 20;
 
 /// Clients write and follow the platform's tables. Such a table begins to exist with its first write, so that older
 /// releases can open a data directory until then.

@@ -26,6 +26,7 @@ inline constexpr StoredFormats kQueueFormats{StoredKind::queues, kLevelOfQueues}
 inline constexpr StoredFormats kSpoolFormats{StoredKind::spools, kLevelOfSpooledKeys};
 inline constexpr StoredFormats kIssuerFormats{StoredKind::issuers, kLevelOfIssuers};
 inline constexpr StoredFormats kWideIssuerFormats{StoredKind::wide_issuers, kLevelOfWideIssuers};
+/// The rows of `_cluster` for the archive and for recoveries.
 inline constexpr StoredFormats kArchiveFormats{StoredKind::archive, kLevelOfArchive};
 /// The journal's entries of direct writes.
 inline constexpr StoredFormats kRunFormats{StoredKind::runs, kLevelOfRuns};

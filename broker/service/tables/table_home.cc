@@ -7,8 +7,10 @@
 #include "broker/core/locks/lock_rules.h"
 #include "broker/core/tables/table_feed.h"
 #include "broker/service/cluster/leaders.h"
+#include "broker/service/cluster/stored_formats.h"
 #include "broker/service/tables/platform_service.h"
 #include "broker/shard/shard.h"
+#include "protocol/platform/recovered_epochs.h"
 
 namespace sluice::broker {
 
@@ -66,14 +68,27 @@ void TableHome::mark(std::size_t table, StoredKind kind) {
   });
 }
 
+/// A lost history may have had the table, which the recovery could not raise. The floor of the epochs has its mark.
 void TableHome::prepare(std::size_t table) {
+  const std::int64_t mark = context_.view.epoch_floor();
+  if (mark < kLeastRecoveredEpoch) return write_cluster_rows(table, 0);
+  allow_formats(context_, kArchiveFormats, Errc::unsupported, "skipped revisions",
+                [this, table, mark](const Result<void>& allowed) {
+                  if (!allowed && allowed.error().code != Errc::unsupported) return prepared(table, allowed);
+                  write_cluster_rows(table, allowed ? mark * static_cast<std::int64_t>(kRevisionsASecond) : 0);
+                });
+}
+
+void TableHome::write_cluster_rows(std::size_t table, std::int64_t skipped_revisions) {
   tables_.update(
       kClusterTable,
-      [name = kPlatformTables[table]](const TableState& cluster) -> Result<std::vector<TableWrite>> {
+      [name = kPlatformTables[table], skipped_revisions](const TableState& cluster) -> Result<std::vector<TableWrite>> {
         std::vector<TableWrite> writes;
         const std::string key = topic_row_key(name);
         if (cluster.find(key) == nullptr)
           writes.push_back({key, encode_topic_row(table_feed_topic(name, kControllerGroup)), {}});
+        if (skipped_revisions > 0)
+          writes.push_back({std::string(kSkippedRevisionsKeys).append(name), encode_number_row(skipped_revisions), {}});
         return writes;
       },
       [this, table](const Result<std::uint64_t>& written) { prepared(table, written.map([](std::uint64_t) {})); });

@@ -68,6 +68,7 @@ class TableHome {
   void allow_locks(std::uint64_t number, WriteTableCommand command);
   void mark(std::size_t table, StoredKind kind);
   void prepare(std::size_t table);
+  void write_cluster_rows(std::size_t table, std::int64_t skipped_revisions);
   void prepared(std::size_t table, const Result<void>& result);
   void submit(std::uint64_t number, WriteTableCommand command);
   void answer(std::uint64_t number, Result<std::uint64_t> revision);

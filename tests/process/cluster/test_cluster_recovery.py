@@ -201,6 +201,26 @@ class OldCopy(NodesTest):
             epochs.append(epoch(node))
         self.assertEqual((epochs, revisions), (sorted(set(epochs)), sorted(set(revisions))))
 
+    def test_a_table_that_the_copy_lacks_begins_above_its_lost_revisions(self):
+        def revision():
+            return json.loads(probe(node.http_address, "/v1/kv/config/application/last")[1])[0]["ModifyIndex"]
+        node = self.machine()
+        node.terminate()
+        copy, revisions = copy_data(node), []
+        for nth in range(3):
+            node.start()
+            self.ok("config", "set", f"last={nth}")
+            revisions.append(revision())
+            node.kill()
+            if nth < 2:
+                return_to(node, copy)
+                self.assertEqual(recover(node, "--yes")[0], 0)
+        self.assertEqual(revisions, sorted(set(revisions)))
+        node.start()
+        self.assertEqual(revision(), revisions[-1], "a replay skips the same revisions")
+        self.assertIn("archive", identity(node)["needs"], "an older release would not")
+        self.ok("changes")
+
     def test_a_memory_topic_issues_no_offset_again(self):
         node = self.machine()
         self.topic("live", "--partitions", "1", "--set", "storage=memory")
