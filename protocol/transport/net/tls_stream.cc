@@ -134,9 +134,11 @@ void TlsStream::State::on_stepped(const Result<bool>& complete) {
   flush();
   if (!complete) return end_handshake(fail(complete.error()));
   if (*complete) return end_handshake({});
-  if (handshake_bytes <= side->most_handshake_bytes) return receive();
-  end_handshake(
-      fail(Errc::malformed, fmt::format("its TLS handshake has more than {} bytes", side->most_handshake_bytes)));
+  if (handshake_bytes > side->most_handshake_bytes)
+    return end_handshake(
+        fail(Errc::malformed, fmt::format("its TLS handshake has more than {} bytes", side->most_handshake_bytes)));
+  // The next step waits for this write. If it fails, the stream ends at once, so its alert must find the way free.
+  if (!flushing) receive();
 }
 
 /// During a step, only the failure is noted. The handshake then ends with the step.
@@ -306,7 +308,7 @@ ByteSpan TlsStream::State::next_plain(MutableByteSpan gather) {
 }
 
 void TlsStream::State::flush() {
-  if (flushing || stepping || records().output_bytes() == 0) return;
+  if (flushing || records().output_bytes() == 0) return;
   flushing = true;
   std::vector<SharedBytes> output;
   output.push_back(records().take_output());
@@ -321,7 +323,8 @@ void TlsStream::State::on_flushed(const Result<void>& outcome) {
     if (!failure) failure = outcome.error();
     return finish_write();
   }
-  if (shaking || !write_done) return flush();
+  if (shaking) return receive();
+  if (!write_done) return flush();
   if (failure || (plain_left == 0 && records().output_bytes() == 0)) return finish_write();
   continue_write();
 }

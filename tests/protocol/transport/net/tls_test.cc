@@ -235,6 +235,23 @@ TEST_F(Tls, TheClientChecksTheCaTheNameAndTheTime) {
   EXPECT_SAYS(refusal(node_->pin()), "has expired");
 }
 
+TEST_F(Tls, TheServerHearsOfARefusalEvenIfItAnswersBeforeTheClientsWriteHasEnded) {
+  up_->held = true;
+  up_->room = 0;
+  begin(FixedTlsNode().pin());
+  auto end_write = std::exchange(up_->drained, nullptr);
+  up_->held = false;
+  PipeEnd::stir(loop_, up_);
+  settle();
+  ASSERT_GT(down_->written, 0U);
+  if (!up_->ended) up_->drained = std::move(end_write);
+  PipeEnd::stir(loop_, up_);
+  settle();
+  ASSERT_TRUE(connected_);
+  EXPECT_FALSE(*connected_);
+  EXPECT_EQ(node_->rejections, 1U);
+}
+
 TEST_F(Tls, SendingThePinnedCaAlongDoesNotMakeACertificateGood) {
   const FixedTlsNode other;
   node_->current = std::make_shared<TlsIdentity>(
