@@ -157,8 +157,8 @@ TEST_F(PlatformServerTest, AChangeOfTheLiveBrokersWakesTheQueriesOfTheirService)
     const int index = index_in(getting("/v1/health/service/consul")->got());
     const auto health = getting(fmt::format("/v1/health/service/consul?index={}", index));
     const auto catalog = getting(fmt::format("/v1/catalog/service/consul?index={}", index));
-    const auto other = getting("/v1/health/service/shop?index=1");
     EXPECT_EQ(broker_.layout_watchers.size(), 1U);
+    const auto other = getting("/v1/health/service/shop?index=1");
     broker_.tell_layout_changed();
     run(1s);
     EXPECT_EQ(health->got() + catalog->got(), "") << "the brokers are the same";
