@@ -34,7 +34,7 @@ class Service:
         secret = site.secret(self.name, "--produce", self.name, "--consume", self.name)
         self.line = f"sluice://{self.name}:{secret}@{','.join(site.names)}?ca=file:{site.ca}"
         login = Login(f"{NAMES[0]}:9092", "SCRAM-SHA-512", self.name, secret, str(site.ca))
-        if client.title.startswith(("KafkaJS", "kafka-go")):  # they depend on their first addresses (see the manual)
+        if client.title.startswith(("KafkaJS", "kafka-go", "@platformatic")):  # they depend on their first addresses (see the manual)
             login = login._replace(address=",".join(f"{name}:9092" for name in NAMES))
         if client.title.startswith("Java 2"):  # later versions are idempotent by default
             client = client._replace(settings=lambda login, own=client.settings: own(login) | {"enable.idempotence": "true"})

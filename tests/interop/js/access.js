@@ -78,11 +78,17 @@ async function kafkajs() {
   };
 }
 
+/** The consumer spends all retries of `listOffsets` on the leader that it knew first. So it gets few, and its other calls wait longer. */
+const fewRetries = {
+  retries: 10,
+  retryDelay: (client, operation, attempt) => (operation === "listOffsets" ? RETRY_MS : (attempt * process.env.PATIENCE_MS) / 55),
+};
+
 async function platformatic() {
   const { Consumer, Producer } = await import("@platformatic/kafka");
   // settings of platformatic
   const sasl = mechanism === "OAUTHBEARER" ? { mechanism, token: fetchToken } : { mechanism, username, password };
-  const settings = { clientId: username, bootstrapBrokers: [address], tls: { ca }, sasl };
+  const settings = { clientId: username, bootstrapBrokers: address.split(","), tls: { ca }, sasl };
   // end settings
   if (!ca) delete settings.tls;
   if (!mechanism) delete settings.sasl;
@@ -93,7 +99,7 @@ async function platformatic() {
       return (value) => producer.send({ messages: [{ topic, key: Buffer.from(value), value: Buffer.from(value) }], acks: -1 });
     },
     async consume() {
-      const consumer = new Consumer({ ...settings, groupId });
+      const consumer = new Consumer({ ...settings, ...fewRetries, groupId });
       const stream = await consumer.consume({ topics: [topic], mode: "committed", fallbackMode: "earliest" });
       for await (const message of stream) consumed(message.value);
     },
