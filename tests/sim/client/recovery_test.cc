@@ -28,6 +28,8 @@ class RecoveryTest : public ::testing::Test {
   ~RecoveryTest() override {
     client_.client = Client();
     scheduler_.run_for(1ms);
+    EXPECT_TRUE(runs_until([this] { return !client_.runtime->keeps_running(); }, 1min));
+    scheduler_.run_for(1ms);
     scheduler_.cancel_owner(client_.owner());
     (copy_ ? *copy_ : store_).kill();
     node_.reset();

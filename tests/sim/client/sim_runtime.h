@@ -30,11 +30,14 @@ class SimRuntime final : public Runtime, sluice_detail::Driver {
     names_[name] = std::move(addresses);
   }
   void delay_look_ups(Nanos delay) { look_up_delay_ = delay; }
+  /// Whether a real loop would go on without any handle, because the client still deregisters.
+  bool keeps_running() const { return keeps_running_; }
 
   SimClock& clock() override { return clock_; }
   Random& random() override { return random_; }
   void post(UniqueFunction<void()> work) override;
   void defer(UniqueFunction<void()> work) override;
+  void keep_running(bool keeps) override { keeps_running_ = keeps; }
   std::int64_t wall_ms() const override { return clock_.wall().count(); }
   SteadyTime any_steady() const override { return clock_.steady(); }
   std::weak_ptr<sluice_detail::Driver> driver() override { return driver_; }
@@ -73,6 +76,7 @@ class SimRuntime final : public Runtime, sluice_detail::Driver {
   Queue posted_, deferred_;
   std::map<std::string, std::vector<std::string>> names_;
   Nanos look_up_delay_{0};
+  bool keeps_running_ = false;
   const std::shared_ptr<sluice_detail::Driver> driver_{static_cast<sluice_detail::Driver*>(this),
                                                        [](sluice_detail::Driver*) {}};
 };
