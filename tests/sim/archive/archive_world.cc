@@ -152,9 +152,10 @@ void ArchiveWorld::end_with_disaster() {
   lose_all_and_restore(point, nodes);
   if (nodes > 1) run_for(up_to(1s)), trouble();
   await([&] { return nodes > 1 ? unsafety() : machines_.front()->serves() ? "" : "the restored node does not serve"; });
+  // The cluster may have added a group after the point, which has had no term yet.
   for (const auto& [group, was] : before)
     if (const Machine* const node = leader_of(group);
-        node != nullptr && node->life()->replica(group).log().term() < was.term.plus(86'400))
+        node != nullptr && was.term != Term(0) && node->life()->replica(group).log().term() < was.term.plus(86'400))
       violate("a term of the lost nodes may come again");
   if (!ok()) return;
   users_->expect_mended_position();
