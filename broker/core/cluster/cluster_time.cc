@@ -34,9 +34,16 @@ void ClusterTime::hear(NodeId node, ToldTime told, const Clock& clock, WallTime 
            std::ssize(boots);
   });
   if (common == boots.end() && boot_ && !disputed_) return;
+  const bool was_agreed = boot_ && !disputed_;
   disputed_ = common == boots.end() && told.agreed <= WallTime(0);
   if (!disputed_) {
-    boot_ = common != boots.end() ? *common : told.agreed - uptime;
+    const WallTime boot = common != boots.end() ? *common : told.agreed - uptime;
+    // A delayed beat looks like an earlier time. So a small step back counts only if it lasts.
+    const bool may_be_delayed = was_agreed && common != boots.begin() && boot < *boot_ && clocks_agree(boot, *boot_);
+    earlier_since_ = may_be_delayed ? earlier_since_.value_or(clock.steady()) : std::optional<SteadyTime>();
+    if (earlier_since_ && clock.steady() - *earlier_since_ < kClockCountsFor) return;
+    earlier_since_.reset();
+    boot_ = boot;
     return;
   }
   // The guess is the earliest clock that the stored entries allow.
@@ -47,6 +54,7 @@ void ClusterTime::hear(NodeId node, ToldTime told, const Clock& clock, WallTime 
 void ClusterTime::look(const Clock& clock, bool is_only_member) {
   std::erase_if(heard_, [&](const auto& heard) { return clock.steady() - heard.second.at > kClockCountsFor; });
   if (!heard_.empty()) return;
+  earlier_since_.reset();
   if (std::exchange(disputed_, false)) boot_.reset();
   if (is_only_member) boot_ = clock.wall() - uptime_of(clock);
 }

@@ -41,6 +41,7 @@ class ClusterTime {
 
   std::map<NodeId, Heard> heard_;
   std::optional<WallTime> boot_;
+  std::optional<SteadyTime> earlier_since_;  ///< all beats since then have told an earlier boot
   bool disputed_ = false;
 };
 

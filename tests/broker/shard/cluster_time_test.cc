@@ -42,6 +42,23 @@ TEST_P(WrongClock, YieldsToANodeThatKnowsTheAgreedTime) {
   EXPECT_EQ(time.now(clock), right);
 }
 
+TEST_P(WrongClock, DoesNotGoBackForDelayedBeats) {
+  constexpr Millis kStep{500};
+  const auto hear_both = [&](WallTime told) {
+    for (const int node : {2, 3}) hear(node, told);
+  };
+  hear_both(right);
+  clock.set_wall_skew(error);
+  scheduler.run_for(kStep);
+  hear_both(right);
+  EXPECT_EQ(time.now(clock), right + kStep);
+  for (int step = 1; step <= 4; ++step) {
+    scheduler.run_for(kStep);
+    hear_both(right + step * kStep);
+  }
+  EXPECT_EQ(time.now(clock), right + 4 * kStep) << "the other clocks were really set back";
+}
+
 TEST_P(WrongClock, OfAnotherNodeCountsOnlyWithAMajority) {
   hear(2, right);
   hear(2, right + error, right + error);

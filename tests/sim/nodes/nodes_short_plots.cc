@@ -13,9 +13,6 @@
 namespace sluice::broker::sim {
 namespace {
 
-/// How long isolate() and a pause hold a frame back, at most.
-constexpr Millis kLongestIsolation{1'400};
-
 constexpr Address kTableAddress = txn::kAddresses[txn::kTable];
 
 LocalPartition replica_at(const Machine& machine, const Address& address) {
@@ -94,16 +91,12 @@ void NodesWorld::squall() {
 
 void NodesWorld::spoil_machine() {
   Machine& victim = any_machine();
-  const std::uint64_t kind = random_.below(3);
-  switch (kind) {
+  switch (random_.below(3)) {
     case 0: victim.store().stall(random_.one_in(2) ? "" : ".log", up_to(Millis(1'500))); break;
     case 1: victim.store().set_capacity(victim.store().used_bytes()); break;
     default: victim.set_wall_skew(std::chrono::minutes(random_.one_in(2) ? 2 : -2));
   }
-  const Nanos lasts = up_to(Millis(1'500));
-  // The victim takes its time from the beats of the others. An earlier act may have held one of them back.
-  if (kind == 2) shared_->expect_late_time(kLongestIsolation, std::chrono::ceil<Millis>(lasts));
-  run_for(lasts);
+  run_for(up_to(Millis(1'500)));
   for (const char* const paths : {"", ".log"}) victim.store().stall(paths, Nanos(0));
   victim.store().set_capacity(0);
   victim.set_wall_skew(Millis(0));

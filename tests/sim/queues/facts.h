@@ -1,7 +1,6 @@
 // The facts by which History judges a queue. All times are those of a true clock. Plain values.
 #pragma once
 
-#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
@@ -40,24 +39,11 @@ struct Order {
   WallTime sent{0}, answered = WallTime::max();
 };
 
-/// Some node's time is wrong by `skew` for a while.
+/// Some wall clock is wrong by `skew` for a while.
 struct WrongClock {
   Millis skew{0};
   WallTime from{0}, until{0};
   Millis between(WallTime first, WallTime last) const { return first <= until && last >= from ? skew : Millis(0); }
-};
-
-struct WrongClocks {
-  WrongClock set;                 ///< by the operator, too little for a cluster to notice
-  std::vector<WrongClock> heard;  ///< the time that a node takes from beats, which lags by their delay
-
-  Millis ahead(WallTime first, WallTime last) const { return std::max(set.between(first, last), Millis(0)); }
-  /// By how much two nodes' times can have differed.
-  Millis error(WallTime first, WallTime last) const {
-    Millis lag{0};
-    for (const WrongClock& clock : heard) lag = std::max(lag, -clock.between(first, last));
-    return std::chrono::abs(set.between(first, last)) + lag;
-  }
 };
 
 struct JobLimits {

@@ -158,15 +158,15 @@ std::optional<History::Exits> History::leave(Job& job) {
   const bool in_log = job.is.place == PlacedJob::Place::open, compacted = in_log && may_be_compacted(offset);
   const bool dead = may_die(job, job.is.attempts), runs = job.is.state == JobState::running;
   const bool alive = job.is.state != JobState::dead || is_ordered(Order::Verb::redrive, offset, true, now_, now_);
-  const WallTime latest = now_ + around_.clocks.error(WallTime(0), WallTime::max());
   Exits exits;
   exits[kDone] = runs && job.leases.back().outcome == JobOutcome::done;
   exits[kPurged] = (dead && is_ordered(Order::Verb::purge, offset, true, now_, now_)) ||
                    (alive && is_ordered(Order::Verb::purge, offset, false, now_, now_));
-  exits[kExpired] =
-      dead && !state_.rules.keep && around_.log.retention && latest >= job.alive_at + *around_.log.retention;
+  exits[kExpired] = dead && !state_.rules.keep && around_.log.retention &&
+                    now_ + std::chrono::abs(around_.wrong_clock.skew) >= job.alive_at + *around_.log.retention;
   // The leader gives up jobs just before retention or a trim takes them, but none that is delayed or has failed.
   const TrueRecord& record = around_.log.records.at(offset);
+  const WallTime latest = now_ + std::chrono::abs(around_.wrong_clock.skew);
   const bool has_expired =
       !state_.rules.keep && around_.log.retention && latest >= record.written + *around_.log.retention;
   const bool is_doomed = (has_expired || around_.log.limits_bytes || offset < around_.log.trimmed_to) &&

@@ -34,7 +34,7 @@ class History {
   struct Surroundings {
     const TrueLog& log;
     const std::deque<Order>& orders;
-    const WrongClocks& clocks;
+    const WrongClock& wrong_clock;
     std::function<void(const std::string&)> violate;
     std::function<void(std::string_view event)> count;
   };

@@ -24,7 +24,7 @@ void History::begin_lease(Job& job) {
   if (job.is.lease.term != state_.term || (!job.leases.empty() && job.is.lease <= job.leases.back().job.lease))
     violate("old lease", offset, "has a number that is not new");
   if (steps_ > last_unpaused_step_ + kStepsBeforePause) violate("early job", offset, "runs in a paused queue");
-  if (record.due > now_ + around_.clocks.ahead(record.written, now_) &&
+  if (record.due > now_ + std::max(around_.wrong_clock.between(record.written, now_), Millis(0)) &&
       !is_ordered(Order::Verb::redrive, offset, false, record.written, now_))
     violate("early job", offset, fmt::format("is due in {} ms", (*record.due - now_).count()));
   if (!job.leases.empty()) check_pause(job.leases.back(), now_);
@@ -49,7 +49,7 @@ void History::end_lease(Job& job, std::optional<PlacedJob> then) {
 
 bool History::may_time_out(const Lease& lease, WallTime at) const {
   return state_.rules.timeout != Millis(0) &&
-         at + around_.clocks.error(lease.asked, at) >= lease.asked + state_.rules.timeout;
+         at + std::chrono::abs(around_.wrong_clock.between(lease.asked, at)) >= lease.asked + state_.rules.timeout;
 }
 
 /// The lease has ended by its confirmed outcome, or without any.
@@ -74,7 +74,7 @@ void History::check_pause(const Lease& lease, WallTime next_began) const {
   const bool backs_off = lease.outcome == JobOutcome::retry && !steps.empty();
   const Millis pause =
       lease.after.value_or(backs_off ? steps[std::min<std::size_t>(lease.job.attempts, steps.size()) - 1] : Millis(0));
-  if (next_began + around_.clocks.error(lease.sent, next_began) < lease.sent + pause)
+  if (next_began + std::chrono::abs(around_.wrong_clock.between(lease.sent, next_began)) < lease.sent + pause)
     violate("early job", offset,
             fmt::format("comes again after {} of {} ms", (next_began - lease.sent).count(), pause.count()));
 }
@@ -87,7 +87,7 @@ void History::check_line(const Job& job) const {
     const TrueRecord& other = around_.log.records.at(offset);
     if (offset == job.is.offset || other.key != record.key) continue;
     const bool due_first = other.due == WallTime(0) ||
-                           (other.due <= record.due && around_.clocks.error(other.written, now_) == Millis(0) &&
+                           (other.due <= record.due && around_.wrong_clock.between(other.written, now_) == Millis(0) &&
                             !is_ordered(Order::Verb::redrive, offset, false, other.written, now_) &&
                             !is_ordered(Order::Verb::redrive, job.is.offset, false, record.written, now_));
     if (jobs_.at(offset).holds_key || (offset < job.is.offset && due_first && !jobs_.at(offset).has_died)) ++ahead;

@@ -21,7 +21,8 @@ struct JobHistory : ::testing::Test {
       if (verdict.empty()) verdict = what.substr(0, what.find(':'));
     };
     if (!made)
-      made.emplace(History::Surroundings{log, orders, clocks, violate, [](auto) {}}, limits, AppliedQueue{state.rules});
+      made.emplace(History::Surroundings{log, orders, wrong_clock, violate, [](auto) {}}, limits,
+                   AppliedQueue{state.rules});
     return *made;
   }
   void apply() { history().applied(state, now); }
@@ -73,7 +74,7 @@ struct JobHistory : ::testing::Test {
 
   TrueLog log;
   std::deque<Order> orders;
-  WrongClocks clocks;
+  WrongClock wrong_clock;
   JobLimits limits;
   AppliedQueue state{{.attempts = 2, .backoff = {5s}, .keep = true, .per_key = 1}};
   WallTime now = 1h;
@@ -245,7 +246,7 @@ TEST_F(JobHistory, FindsAChangedRecord) {
 }
 
 TEST_F(JobHistory, ExcusesAnEarlyJobOnlyWhileAClockIsWrong) {
-  clocks.set = {2s, now, now};
+  wrong_clock = {2s, now, now};
   run(read({.due = now + 1s}, waiting));
   EXPECT_EQ(verdict, "");
   now += 1ms;
@@ -254,15 +255,6 @@ TEST_F(JobHistory, ExcusesAnEarlyJobOnlyWhileAClockIsWrong) {
 }
 
 TEST_F(JobHistory, FindsAShortBackOff) {
-  run(end_with(retry, read(), waiting, 1));
-  EXPECT_EQ(verdict, "early job");
-}
-
-TEST_F(JobHistory, ExcusesAShortBackOffOnlyIfItBeganWhileATimeLagged) {
-  clocks.heard = {{-1h, now, now}};
-  run(end_with(retry, read(), waiting, 1));
-  EXPECT_EQ(verdict, "");
-  now += 1ms;
   run(end_with(retry, read(), waiting, 1));
   EXPECT_EQ(verdict, "early job");
 }

@@ -181,14 +181,14 @@ void Operator::add_partition() {
 /// A cluster does not notice such a small error. So the leader follows its own clock.
 void Operator::set_wrong_clock() {
   NodeLife* const leader = scene_.wire.leader_of(kFirstAddress, Manner::current);
-  if (leader == nullptr || scene_.clocks.set.from != WallTime(0)) return;
-  scene_.clocks.set = {scene_.up_to(Millis(1'600)) - Millis(800), scene_.true_time(), WallTime::max()};
-  log_info("---- the clock of node {} is wrong by {} ms", leader->api(0).self().value, scene_.clocks.set.skew.count());
+  if (leader == nullptr || scene_.wrong_clock.from != WallTime(0)) return;
+  scene_.wrong_clock = {scene_.up_to(Millis(1'600)) - Millis(800), scene_.true_time(), WallTime::max()};
+  log_info("---- the clock of node {} is wrong by {} ms", leader->api(0).self().value, scene_.wrong_clock.skew.count());
   ++scene_.counts["wrong clocks"];
-  leader->set_wall_skew(scene_.clocks.set.skew);
+  leader->set_wall_skew(scene_.wrong_clock.skew);
   const Step mend = [this, leader] {
-    if (scene_.clocks.set.until != WallTime::max()) return;
-    scene_.clocks.set.until = scene_.true_time();
+    if (scene_.wrong_clock.until != WallTime::max()) return;
+    scene_.wrong_clock.until = scene_.true_time();
     leader->set_wall_skew(Millis(0));
   };
   leader->before_end(mend);

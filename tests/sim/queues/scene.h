@@ -46,7 +46,7 @@ class Scene final : public Stage {
   std::array<PartitionId, kAddresses.size()> ids;
   std::array<TrueLog, kAddresses.size()> logs;
   std::deque<Queue> queues;
-  WrongClocks clocks;
+  WrongClock wrong_clock;
   PartitionNumber last_changed = kMail;
   bool over = false;  ///< all checks have passed, so the workers and the witness rest
 

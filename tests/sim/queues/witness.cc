@@ -141,8 +141,8 @@ void Witness::judge(const Replica& replica, const QueueState& state, std::size_t
     };
     const auto count = [this](std::string_view event) { ++scene_.counts[event]; };
     queue.histories.try_emplace(
-        partition, History::Surroundings{scene_.logs[partition], queue.orders, scene_.clocks, violate, count}, limits(),
-        facts_of(replica, state));
+        partition, History::Surroundings{scene_.logs[partition], queue.orders, scene_.wrong_clock, violate, count},
+        limits(), facts_of(replica, state));
   }
   History& history = queue.histories.at(partition);
   history.set_limits(limits());

@@ -52,9 +52,6 @@ class QueueWorkload final : public SharedWorkload {
   }
   bool has_begun() const override { return operator_.has_workers(); }
   NodeLife* run_to_weak_moment() override;
-  void expect_late_time(Millis lag, Millis lasts) override {
-    scene_.clocks.heard.push_back({-lag, scene_.true_time(), scene_.true_time() + lasts});
-  }
   void check_everything() override;
   std::string waits_for() const override {
     if (scene_.over) return {};

@@ -21,8 +21,6 @@ class SharedWorkload {
   virtual bool has_begun() const = 0;
   /// Runs up to a moment at which a fault is hard to bear. Returns the node to hit; nullptr: no such moment has come.
   virtual NodeLife* run_to_weak_moment() = 0;
-  /// From now on, the time of some node may be up to `lag` behind.
-  virtual void expect_late_time(Millis /*lag*/, Millis /*lasts*/) {}
   void wind_down() { stage().winding_down = true; }
   /// Reads all replicas, and then judges the history. The replicas must have caught up.
   virtual void check_everything() = 0;
