@@ -129,12 +129,12 @@ Result<void> Recovery::mend_groups() {
   };
   Result<void> done = finish_commits();
   if (done) done = mend_all([&](Replica& one) { return mend_transactions(view_, one, now); });
+  for (const auto& [name, topic] : view_.topics())
+    if (done) done = mend_topic(topic);
   for (const RaftGroupId group : all_groups(single_)) {
     if (done) done = apply(group, {forget_all_producers(replica(group))});
     if (done) done = apply(group, raise_memory_offsets(replica(group), leaps_));
   }
-  for (const auto& [name, topic] : view_.topics())
-    if (done) done = mend_topic(topic);
   if (done) done = mend_all([&](Replica& one) { return mend_members(view_, one, now); });
   if (done) done = mend_all([&](Replica& one) { return mend_positions(view_, one, end_of, now); });
   if (done) done = mend_all([&](Replica& one) { return mend_claims(view_, one, now); });
@@ -253,7 +253,7 @@ Result<void> Recovery::finish_commits() {
     for (const auto& [id, row] : open_transactions_in(view_, replica(group)))
       for (const PartitionId& partition : row.partitions)
         if (done && row.state == TransactionState::prepare_commit)
-          done = mend_all([&](Replica& one) { return mend_commit(one, partition, commit_marker_of(row)); });
+          done = mend_all([&](Replica& one) { return mend_commit(one, partition, commit_in(partition, row)); });
   return done;
 }
 
@@ -293,8 +293,13 @@ Result<void> Recovery::mend_topic(const TopicInfo& topic) {
   settings.inherited.clear();
   for (PartitionIndex index(0); const PartitionPlacement& placed : topic.partitions) {
     const Partition* const partition = find(topic, index);
-    index = index.next();
+    const PartitionId id{topic.id, std::exchange(index, index.next())};
     if (placed.group == kControllerGroup) continue;
+    // It must exist before the offsets are raised.
+    if (partition == nullptr && settings.storage == TopicStorage::memory && topic.phase == TopicPhase::live) {
+      if (auto done = submit(placed.group, CreatePartitionCommand{id, placed.epoch_base, settings}); !done) return done;
+      continue;
+    }
     if (partition != nullptr && sources_.emptied.contains(topic.id))
       if (auto done = submit(placed.group, AdvanceStartCommand{partition->state.id(), partition->state.end_offset()});
           !done)

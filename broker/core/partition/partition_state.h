@@ -132,6 +132,7 @@ class PartitionState {
   /// So many offsets just below the start are known to have had only markers and aborted records.
   std::int64_t aborted_before_start() const;
   std::optional<OpenTransaction> oldest_transaction() const;
+  std::optional<OpenTransaction> transaction_of(ProducerId producer) const;
   std::map<ProducerId, Offset> transaction_starts() const;  ///< of all open ones
   std::size_t producer_count() const;                       ///< in memory, including expired ones
   /// See ProducerTable::describe().

@@ -95,9 +95,14 @@ std::map<ProducerId, Offset> PartitionState::transaction_starts() const {
 
 std::optional<OpenTransaction> PartitionState::oldest_transaction() const {
   if (!impl_->producers || impl_->producers->transactions().empty()) return std::nullopt;
-  const auto& [first_offset, producer] = *impl_->producers->transactions().begin();
-  const ProducerState& state = impl_->producers->map().at(producer);
-  return OpenTransaction{{producer, state.epoch()}, first_offset, state.last_write_ms()};
+  return transaction_of(impl_->producers->transactions().begin()->second);
+}
+
+std::optional<OpenTransaction> PartitionState::transaction_of(ProducerId producer) const {
+  const ProducerState* const state = impl_->applied(producer);
+  if (state == nullptr || !state->in_transaction()) return std::nullopt;
+  const ProducerState::Transactions known = state->transactions();
+  return OpenTransaction{{producer, state->epoch()}, known.open_from, state->last_write_ms(), known.last_number};
 }
 
 }  // namespace sluice::broker

@@ -53,6 +53,13 @@ std::string encode_transaction(const TransactionRow& row) {
     topic.set_id(store_topic_id(id));
     for (; at != row.partitions.end() && at->topic == id; ++at) topic.add_partitions(at->index.value);
   }
+  for (const auto& [partition, abort] : row.aborts) {
+    pb::TransactionRow::Abort& added = *stored.add_aborts();
+    added.set_topic(store_topic_id(partition.topic));
+    added.set_partition(partition.index.value);
+    added.set_number(abort.number);
+    added.set_time_ms(abort.time_ms);
+  }
   return serialized(stored);
 }
 
@@ -76,6 +83,11 @@ Result<TransactionRow> decode_transaction(std::string_view bytes) {
     const auto id = load_topic_id(topic.id());
     if (!id) return fail(id.error());
     for (const std::int32_t index : topic.partitions()) row.partitions.insert({*id, PartitionIndex(index)});
+  }
+  for (const pb::TransactionRow::Abort& abort : stored.aborts()) {
+    const auto id = load_topic_id(abort.topic());
+    if (!id) return fail(id.error());
+    row.aborts[{*id, PartitionIndex(abort.partition())}] = {abort.number(), abort.time_ms()};
   }
   return row;
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -16,6 +17,13 @@ namespace sluice::broker {
 /// No writer gets a higher epoch. The one above it fences the writer of this one.
 inline constexpr std::int16_t kLastWriterEpoch = 32'766;
 
+/// An abort that has kept the epoch. Only its number tells its records from those of the next transaction.
+struct KeptAbort {
+  std::int64_t number = 0, time_ms = 0;
+};
+/// A recovery tells the records of an older abort by their time, whichever node has stamped them.
+inline constexpr Millis kMostNodeTimesDiffer = std::chrono::minutes(2), kAbortsAreKeptFor = 2 * kMostNodeTimesDiffer;
+
 struct TransactionRow {
   ProducerIdentity producer{ProducerId(-1)};
   std::optional<ProducerIdentity> previous = {};  ///< the owner may still hold it, because an answer can get lost
@@ -28,6 +36,8 @@ struct TransactionRow {
   std::string owner = {};                 ///< a principal
   bool attached = false;                  ///< an open transaction needs the writer's connection
   std::set<PartitionId> partitions = {};  ///< of the open transaction
+  std::map<PartitionId, KeptAbort> aborts =
+      {};  ///< the last one of each partition, unless it was long before `start_ms`
 
   /// The marker of a transaction that is ending.
   Marker marker(LeaderEpoch coordinator_epoch) const;

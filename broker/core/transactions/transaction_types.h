@@ -39,6 +39,7 @@ struct OpenTransaction {
   ProducerIdentity producer;
   Offset first_offset;
   std::int64_t last_write_ms = 0;
+  std::int64_t after_number = 0;  ///< of the producer's last marker in this partition
 };
 
 enum class Isolation : std::uint8_t { read_uncommitted = 0, read_committed = 1 };

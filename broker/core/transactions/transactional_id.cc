@@ -73,6 +73,7 @@ void TransactionalId::init(Init request, Identified done) {
   open ? decide(Decision::abort, EndCause::new_owner) : enter(TransactionState::empty);
   replace_exhausted(request.unused);
   row_.previous = request.current;
+  if (!repeats) row_.aborts.clear();
   row_.timeout = request.timeout;
   row_.owner = std::move(request.owner);
   if (!request.current) {
@@ -136,6 +137,8 @@ void TransactionalId::end(const End& request, Identified done) {
   // A late request of the previous epoch must neither wipe out this outcome, nor take it for its own.
   raises ? raise_epoch() : row_.previous.reset();
   open ? decide(request.decision, EndCause::writer) : enter(TransactionState::complete_abort);
+  if (open && !raises && request.decision == Decision::abort)
+    for (const PartitionId& partition : row_.partitions) row_.aborts[partition] = {row_.number, row_.changed_ms};
   replace_exhausted(request.unused);
   if (!open) return answer(std::move(done), row_.producer);
   finish([next = row_.producer, done = std::move(done)](const Result<bool>& completed) mutable {
@@ -188,6 +191,8 @@ void TransactionalId::enter(TransactionState state) {
 void TransactionalId::begin() {
   enter(TransactionState::ongoing);
   row_.start_ms = row_.changed_ms;
+  std::erase_if(row_.aborts,
+                [this](const auto& abort) { return abort.second.time_ms < row_.start_ms - kAbortsAreKeptFor.count(); });
   row_.number = std::max(row_.number, std::int64_t{host_.leader_epoch().value} << 32) + 1;
   times_out_at_ = host_.now() + row_.timeout;
   reconnect_by_ = kNever;

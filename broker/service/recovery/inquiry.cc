@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "broker/archive/group_fill.h"
 #include "broker/archive/series.h"
 #include "broker/core/cluster/cluster_words.h"
 #include "broker/service/archive/archive_rows.h"
@@ -17,28 +16,6 @@ namespace {
 
 /// An election, or the restart of a node, takes less.
 constexpr Nanos kLostAfter = std::chrono::seconds(10);
-constexpr Nanos kPartsAreCheckedWithin = std::chrono::seconds(15);
-
-/// A part whose check goes on. An error that is no loss means that the store can't tell.
-using CheckedPart = Result<std::shared_ptr<archive::GroupFill>>;
-
-/// One listing finds the missing objects, also of a part that is too large to read in time.
-CheckedPart open_listed_part(archive::Site& site, RaftGroupId group, const GroupRestart& restart) {
-  const archive::GroupFolder folder{restart.series, group};
-  CheckedPart part = archive::GroupFill::open(site, folder, archive::object_of(part_of(restart).object()), "");
-  if (!part) return part;
-  const auto listing = site.store.list(folder.path());
-  for (std::size_t nth = 0; listing && nth < (*part)->objects(); ++nth)
-    if (!archive::is_listed(*listing, folder, (*part)->object(nth)))
-      return fail(Errc::not_found, "an object is missing");
-  return part;
-}
-
-CheckedPart read_object_of(archive::Site& site, const std::shared_ptr<archive::GroupFill>& part, std::size_t nth) {
-  if (const auto read = part->fetch(site, nth); !read) return fail(read.error());
-  if (part->is_lost(nth)) return fail(Errc::corrupt, "an object is damaged");
-  return part;
-}
 
 class Inquiry : public std::enable_shared_from_this<Inquiry> {
  public:
@@ -133,7 +110,7 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
       closing.push_back({group, restart_of(group, row)});
       is_sure &= row.is_closed() || 2 * std::ranges::count_if(voters, is_lost) >= std::ssize(voters);
     }
-    if (is_sure || now - began_ > kLostAfter) return check_parts(answers, std::move(closing));
+    if (is_sure || now - began_ > kLostAfter) return decide(answers, closing);
     context_.clock.call_after(Millis(250), [self = shared_from_this()] { self->poll(); });
   }
 
@@ -148,47 +125,6 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
     restart.series = series_;
     restart.part = last.SerializeAsString();
     return restart;
-  }
-
-  /// A part with missing or damaged objects must not replace a replica, which may have their records.
-  void check_parts(const MemberPoll& answers, std::vector<PlannedRestart> closing) {
-    std::set<RaftGroupId> replacing;
-    for (const PlannedRestart& one : choose_sources(context_, answers, closing))
-      if (one.restart.from == GroupRestart::From::part &&
-          std::ranges::any_of(answers.groups.at(one.group), [](const auto& at) { return at.second.has_replica(); }))
-        replacing.insert(one.group);
-    archive::Workers* const workers = context_.service<ArchiveService>().workers();
-    if (replacing.empty() || workers == nullptr) return decide(answers, closing);
-    answers_ = answers;
-    closing_ = std::move(closing);
-    unchecked_ = std::move(replacing);
-    context_.clock.call_after(kPartsAreCheckedWithin, [self = shared_from_this()] {
-      if (!std::exchange(self->unchecked_, {}).empty()) self->decide(self->answers_, self->closing_);
-    });
-    for (const PlannedRestart& one : closing_)
-      if (unchecked_.contains(one.group))
-        workers->run(
-            archive::Workers::Lane::control,
-            [one](archive::Site& site) { return open_listed_part(site, one.group, one.restart); },
-            [weak = weak_from_this(), group = one.group](const CheckedPart& part) {
-              if (const auto self = weak.lock()) self->check_objects(group, part, 0);
-            });
-  }
-
-  /// Each object is a job of its own, so the reading ends with the time for it.
-  void check_objects(RaftGroupId group, const CheckedPart& part, std::size_t from) {
-    if (!unchecked_.contains(group)) return;
-    if (part && from < (*part)->objects())
-      return context_.service<ArchiveService>().workers()->run(
-          archive::Workers::Lane::data,
-          [fill = *part, from](archive::Site& site) { return read_object_of(site, fill, from); },
-          [weak = weak_from_this(), group, from](const CheckedPart& read) {
-            if (const auto self = weak.lock()) self->check_objects(group, read, from + 1);
-          });
-    if (!part && archive::is_loss(part.error()))
-      std::ranges::find(closing_, group, &PlannedRestart::group)->restart.part.clear();
-    unchecked_.erase(group);
-    if (unchecked_.empty()) decide(answers_, closing_);
   }
 
   /// Two nodes acknowledge a write from one disk.
@@ -281,10 +217,6 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
   std::string series_;
   Result<pb::ArchiveManifest> manifest_;  ///< empty without an archive
   std::set<RaftGroupId> led_;
-  // These are set while parts are checked.
-  MemberPoll answers_;
-  std::vector<PlannedRestart> closing_;
-  std::set<RaftGroupId> unchecked_;
 };
 
 }  // namespace

@@ -18,6 +18,14 @@ Term term_of_restart(const ServiceContext& context, RaftGroupId group, std::uint
   return Term(highest + leaps.from(highest + static_cast<std::uint64_t>(base.value_or(0))));
 }
 
+/// The node with the newest replica; none: the group has no replica.
+NodeId newest_holder(const MemberPoll& poll, RaftGroupId group) {
+  const auto newest = std::ranges::max_element(poll.groups.at(group), {}, [](const auto& one) {
+    return std::tuple(one.second.has_replica(), one.second.last_term(), one.second.last_index());
+  });
+  return newest->second.has_replica() ? newest->first : NodeId();
+}
+
 void choose_copy(const ServiceContext& context, const MemberPoll& poll, PlannedRestart& planned) {
   using enum GroupRestart::From;
   GroupRestart& restart = planned.restart;
@@ -114,7 +122,9 @@ std::vector<PlannedRestart> choose_sources(const ServiceContext& context, const 
     const auto fullness = [bytes](const auto& room) {
       return static_cast<double>(room.second.given_bytes + bytes) / static_cast<double>(room.second.free_bytes + 1);
     };
-    const auto best = std::ranges::min_element(rooms, {}, fullness);
+    // That node can still use its replica if the part turns out to be damaged.
+    auto best = rooms.find(newest_holder(poll, planned.group));
+    if (best == rooms.end() || fullness(*best) > 1) best = std::ranges::min_element(rooms, {}, fullness);
     if (best == rooms.end() || fullness(*best) > 1) continue;
     planned.restart.source = best->first;
     best->second.given_bytes += bytes;

@@ -15,6 +15,12 @@ pb::MendedPartition& add_mended(pb::RecoveryAnswer& answer, const PartitionId& i
   return added;
 }
 
+void store_commit(const DecidedCommit& commit, pb::MendedPartition& into) {
+  into.set_marker(std::string(as_text(encode_marker(commit.marker, 0))));
+  into.set_start_ms(commit.start_ms);
+  into.set_last_abort(commit.last_abort);
+}
+
 PartitionId id_of(const pb::MendedPartition& told) {
   PartitionId id{{}, PartitionIndex(told.index())};
   if (told.topic_id().size() == id.topic.bytes.size()) std::ranges::copy(told.topic_id(), id.topic.bytes.begin());
@@ -73,7 +79,8 @@ Mends Mender::needs_of(Replica& leader, const pb::RecoveryQuestion& question, Pr
   } else if (pass == commits) {
     for (const auto& told : question.partitions())
       if (const auto marker = parse_marker(as_bytes(told.marker())))
-        std::ranges::move(mend_commit(leader, id_of(told), *marker), std::back_inserter(mends));
+        std::ranges::move(mend_commit(leader, id_of(told), {*marker, told.start_ms(), told.last_abort()}),
+                          std::back_inserter(mends));
   } else if (pass == writers && leader.is_closed()) {
     mends = mend_transactions(view, leader, now);
     if (mends.empty()) mends = mend_members(view, leader, now);
@@ -106,7 +113,7 @@ bool Mender::survey_transactions(Replica& leader, pb::RecoveryAnswer& answer) {
     }
     for (const PartitionId& partition : row.partitions)
       if (row.state == TransactionState::prepare_commit && (leader.is_closed() || is_closed(partition)))
-        add_mended(answer, partition).set_marker(std::string(as_text(encode_marker(commit_marker_of(row), 0))));
+        store_commit(commit_in(partition, row), add_mended(answer, partition));
   }
   return are_decided;
 }

@@ -135,20 +135,21 @@ std::vector<std::pair<std::string, TransactionRow>> open_transactions_in(const C
 }
 
 /// While a commit is prepared, `previous` is its writer if the epoch has risen, and otherwise empty.
-Marker commit_marker_of(const TransactionRow& row) {
-  Marker marker = row.marker(LeaderEpoch(0));
-  marker.producer_epoch = row.previous.value_or(row.in_markers).epoch;
-  return marker;
+DecidedCommit commit_in(const PartitionId& partition, const TransactionRow& row) {
+  const auto abort = row.aborts.find(partition);
+  DecidedCommit commit{row.marker(LeaderEpoch(0)), row.start_ms, abort == row.aborts.end() ? 0 : abort->second.number};
+  commit.marker.producer_epoch = row.previous.value_or(row.in_markers).epoch;
+  return commit;
 }
 
-Mends mend_commit(Replica& replica, const PartitionId& partition, const Marker& marker) {
+Mends mend_commit(Replica& replica, const PartitionId& partition, const DecidedCommit& commit) {
+  const Marker& marker = commit.marker;
   const Partition* const found = replica.find(partition);
-  if (found == nullptr || !found->state.transaction_starts().contains(marker.producer)) return {};
-  const auto wanted = found->state.check_marker(marker);
-  BatchHeader of_writer;
-  of_writer.producer_id = marker.producer;
-  of_writer.producer_epoch = marker.producer_epoch;
-  if (wanted && (!*wanted || !found->state.continues_transaction(of_writer))) return {};
+  const auto open = found == nullptr ? std::nullopt : found->state.transaction_of(marker.producer);
+  if (!open || open->producer.epoch != marker.producer_epoch || open->after_number < commit.last_abort ||
+      open->last_write_ms < commit.start_ms - kMostNodeTimesDiffer.count())
+    return {};
+  if (const auto wanted = found->state.check_marker(marker); wanted && !*wanted) return {};
   return {{marker, partition}};
 }
 

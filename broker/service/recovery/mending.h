@@ -25,11 +25,15 @@ Mends mend_layout(const ClusterView& view, Replica& replica);
 
 /// The transactional ids with an open transaction, of the coordinators in this replica.
 std::vector<std::pair<std::string, TransactionRow>> open_transactions_in(const ClusterView& view, Replica& replica);
-/// The marker of a decided commit. It has the epoch of the transaction's records, even if the end has raised that.
-Marker commit_marker_of(const TransactionRow& row);
-/// That marker, if the partition is here and waits for it. A partition that lagged may still have an earlier transaction
-/// of the producer open, which was perhaps aborted. Its epoch shows that, unless its writer ended it with version 1.
-Mends mend_commit(Replica& replica, const PartitionId& partition, const Marker& marker);
+struct DecidedCommit {
+  Marker marker;  ///< it has the epoch of the transaction's records, even if the end has raised that
+  std::int64_t start_ms = 0;
+  std::int64_t last_abort = 0;  ///< the number of the partition's KeptAbort
+};
+DecidedCommit commit_in(const PartitionId& partition, const TransactionRow& row);
+/// Its marker, if the partition is here and waits for it. A partition that lagged may still have an earlier transaction
+/// of the producer open, which was perhaps aborted. Its epoch, its time or the missing abort shows that.
+Mends mend_commit(Replica& replica, const PartitionId& partition, const DecidedCommit& commit);
 /// Call this when all decided commits are written. An open transaction may have lost records, and a writer may hold an
 /// epoch that its row has lost. So it aborts all transactions, and removes all ids. Each writer then gets a new producer id.
 Mends mend_transactions(const ClusterView& view, Replica& replica, WallTime now);

@@ -1,5 +1,7 @@
 #include "broker/service/recovery/part_copy.h"
 
+#include <fmt/format.h>
+
 #include "broker/archive/series.h"
 #include "broker/shard/restarts.h"
 #include "broker/shard/shard.h"
@@ -55,10 +57,28 @@ void PartCopy::step() {
     next_ = 0;
     losses_ = fill_->losses(context_.view);
     if (!losses_.empty() && !accepts_losses_) return step_later(kCopyRestsAfterLoss);
-    stage_ = Stage::sealing;
+    if (!losses_.empty() && context_.shard->replica(group_) != nullptr) return give_up();
+    stage_ = Stage::read;
+    return;
   }
   if (next_ == fill_->partitions()) return write_checkpoint();
   run([fill = fill_, nth = next_](archive::Site& site) { return fill->seal(site, nth); }, [this] { ++next_; });
+}
+
+void PartCopy::seal() {
+  stage_ = Stage::sealing;
+  step();
+}
+
+void PartCopy::give_up() {
+  run([directory = directory_](archive::Site& site) { return storage::remove_file_tree(site.disk, directory); },
+      [this] {
+        stage_ = Stage::given_up;
+        fill_.reset();
+        if (context_.shard->replica(group_) != nullptr)
+          losses_ = {fmt::format("Group {} begins again from its replica on node {}, because the archive is damaged.",
+                                 group_.value, context_.options.node.value)};
+      });
 }
 
 void PartCopy::open() {
@@ -82,7 +102,7 @@ void PartCopy::open() {
                  obstacle_ = fill || is_lost ? "" : fill.error().message;
                  losses_.clear();
                  if (is_lost) losses_ = {archive::lost_group_text(context_.view, group_, fill.error().message)};
-                 if (is_lost && accepts_losses_) stage_ = Stage::empty;
+                 if (is_lost && accepts_losses_) return give_up();
                  if (!fill) return step_later(kCopyRestsAfterError);
                  fill_ = *fill;
                  stage_ = Stage::fetching;

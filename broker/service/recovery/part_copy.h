@@ -1,5 +1,6 @@
 // Copies a group's part from the archive into its incoming directory, with the node's workers. It repeats a step that fails.
-// If objects are lost, it looks for them again and again, until the operator gives them up.
+// If objects are lost, it looks for them again and again, until the operator gives them up. Then an older replica of this
+// node is better than a part with gaps, so the replica stays until all objects are read.
 // Owner: RecoveryService. Thread safety: the shard's thread.
 #pragma once
 
@@ -11,11 +12,13 @@ namespace sluice::broker {
 
 class PartCopy {
  public:
-  enum class Stage : std::uint8_t { opening, fetching, sealing, whole, empty };
+  enum class Stage : std::uint8_t { opening, fetching, read, sealing, whole, given_up };
 
   PartCopy(ServiceContext& context, archive::Workers& workers, RaftGroupId group, GroupRestart restart);
 
   void accept_losses() { accepts_losses_ = true; }
+  /// Ends the stage `read`. The node must have no replica of the group any more.
+  void seal();
   Stage stage() const { return stage_; }
   std::uint64_t done_bytes() const { return done_bytes_; }
   /// The last error; empty: the last step has succeeded.
@@ -25,6 +28,7 @@ class PartCopy {
  private:
   void step();
   void open();
+  void give_up();
   void write_checkpoint();
   template <class Job>
   void run(Job job, UniqueFunction<void()> then);

@@ -85,7 +85,8 @@ bool RecoveryService::follow(RaftGroupId group, const GroupRestart& restart, Clo
 
   const bool is_source = restart.source == context_.options.node;
   if (is_source ? replica != nullptr && last_term_of(*replica) >= restart.term : replica == nullptr) return true;
-  if (replica != nullptr && (!is_source || restart.from != GroupRestart::From::replica)) {
+  const bool has_read_part = closed.copy && closed.copy->stage() == PartCopy::Stage::read;
+  if (replica != nullptr && (!is_source || has_read_part || restart.from == GroupRestart::From::nothing)) {
     own.set_aside(group);
   } else {
     const Result<void> begun = begin_source(group, restart, closed);
@@ -107,7 +108,10 @@ Result<void> RecoveryService::begin_source(RaftGroupId group, const GroupRestart
   PartCopy& copy = *closed.copy;
   if (std::ranges::count(recovery_row(context_).accepted(), group.value) > 0) copy.accept_losses();
   if (copy.stage() == PartCopy::Stage::whole) return restarts.begin(group, restart.term);
-  if (copy.stage() == PartCopy::Stage::empty) return restarts.begin_empty(group, restart.term);
+  if (copy.stage() == PartCopy::Stage::given_up)
+    return context_.shard->replica(group) != nullptr ? restarts.begin(group, restart.term)
+                                                     : restarts.begin_empty(group, restart.term);
+  if (copy.stage() == PartCopy::Stage::read && context_.shard->replica(group) == nullptr) copy.seal();
   return copy.obstacle().empty() ? Result<void>() : fail(Errc::io_error, copy.obstacle());
 }
 
@@ -131,7 +135,7 @@ pb::RecoveryAnswer RecoveryService::answer(const pb::RecoveryQuestion& question)
       state.set_done_bytes(copy ? copy->done_bytes() : 0);
       state.set_is_damaged(copy && !copy->losses().empty());
       for (const std::string& loss : copy ? copy->losses() : std::vector<std::string>())
-        *(copy->stage() < PartCopy::Stage::sealing ? told.add_damage() : told.add_results()) = loss;
+        *(copy->stage() < PartCopy::Stage::read ? told.add_damage() : told.add_results()) = loss;
     }
     Replica* const replica = context_.shard->replica(group);
     if (replica == nullptr || replica->checkpoint_index() == LogIndex()) continue;

@@ -137,7 +137,7 @@ std::string Restarter::await_sources(const MemberPoll& poll) {
   std::uint64_t done_bytes = 0, total_bytes = 0;
   std::size_t ready = 0;
   std::string obstacle;
-  bool lacks_room = false;
+  bool lacks_room = false, has_older_replicas = false;
   std::vector<std::uint32_t> damaged;
   for (const auto& [group, row] : closed_) {
     const NodeId source = row.restart->source;
@@ -153,16 +153,18 @@ std::string Restarter::await_sources(const MemberPoll& poll) {
     if (!state.obstacle().empty())
       obstacle = fmt::format(" Node {} can't go on with group {}: {}.", source.value, group.value, state.obstacle());
     lacks_room |= !state.leads() && !state.obstacle().empty() && context_.view.faults(source).disk_full;
-    if (state.is_damaged() && std::ranges::count(recovery_.accepted(), group.value) == 0)
+    if (state.is_damaged() && std::ranges::count(recovery_.accepted(), group.value) == 0) {
       damaged.push_back(group.value);
+      has_older_replicas |= state.has_replica();
+    }
   }
   if (ready == closed_.size()) return {};
   recovery_.set_needs_operator(lacks_room || !damaged.empty());
   if (!damaged.empty())
     obstacle += fmt::format(
         " The archive is damaged. Put its objects back, or give their records up with `sluice cluster recover "
-        "--accept-lost {}`.",
-        fmt::join(damaged, ","));
+        "--accept-lost {}`.{}",
+        fmt::join(damaged, ","), has_older_replicas ? " A group with an older replica then goes on from that." : "");
   return fmt::format("{} of {} closed groups have begun again.{}{}", ready, closed_.size(),
                      total_bytes == 0 ? ""
                                       : fmt::format(" {} of {} have come from the archive.", size_text(done_bytes),

@@ -35,6 +35,11 @@ class Markers : public ::testing::Test, public Mailbox {
     m.replica().append_marker(ShardMachine::partition(), {.producer = ProducerId(1), .number = number},
                               [](const Result<void>& written) { EXPECT_TRUE(written); });
   }
+  bool commits(const TransactionRow& row) {
+    const DecidedCommit commit =
+        commit_in(ShardMachine::partition(), decode_transaction(encode_transaction(row)).value());
+    return !mend_commit(m.replica(), ShardMachine::partition(), commit).empty();
+  }
   const PartitionState& state() { return m.replica().find(ShardMachine::partition())->state; }
   void await_end(std::int64_t end) {
     m.run_until([&] { return state().end_offset() >= Offset(end); });
@@ -75,12 +80,32 @@ TEST_F(Markers, OfARecoveryCommitNoTransactionOfAnotherEpoch) {
       ++row.producer.epoch;
     }
     row.in_markers = row.producer;
-    return !mend_commit(m.replica(), ShardMachine::partition(), commit_marker_of(row)).empty();
+    return commits(row);
   };
   for (const TransactionVersion version : {TransactionVersion::v1, TransactionVersion::v2}) {
     EXPECT_TRUE(is_committed_by(0, version));
     EXPECT_FALSE(is_committed_by(1, version)) << "the partition has missed the abort that raised the epoch";
   }
+}
+
+TEST_F(Markers, OfARecoveryCommitNoTransactionWhoseAbortHasKeptTheEpoch) {
+  m.replica().produce(batch(0, 1));
+  await_end(1);
+  const std::int64_t now_ms = m.clock().wall().count();
+  TransactionRow row{.producer = {ProducerId(1)},
+                     .in_markers = {ProducerId(1)},
+                     .state = TransactionState::prepare_commit,
+                     .start_ms = now_ms + kAbortsAreKeptFor.count(),
+                     .number = 2};
+  EXPECT_FALSE(commits(row)) << "the open transaction is too old";
+  row.start_ms = now_ms + 60'000;
+  EXPECT_TRUE(commits(row)) << "the coordinator's clock is ahead";
+  row.aborts[ShardMachine::partition()] = {1, now_ms};
+  EXPECT_FALSE(commits(row)) << "the partition has missed the abort";
+  abort(1);
+  m.replica().produce(batch(1, 2));
+  await_end(3);
+  EXPECT_TRUE(commits(row));
 }
 
 TEST_F(Markers, LetNoBatchTakeThePlaceOfARefusedOne) {

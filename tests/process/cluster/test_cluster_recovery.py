@@ -137,6 +137,7 @@ class Survivor(NodesTest):
         copy = copy_data(node)
         node.start()
         self.topic("late", "--partitions", "8")
+        self.topic("live", "--partitions", "8", "--set", "storage=memory")
         node.terminate()
         for name in "shard-1", "group-1", "group-3", "group-5", "group-7":
             shutil.rmtree(node.data / name)
@@ -148,6 +149,7 @@ class Survivor(NodesTest):
         node.start()
         for partition in range(8):
             self.assertEqual(clients.produce(node, "late", ["x"], partition), [(partition, 0)])
+            self.assertGreater(clients.produce(node, "live", ["x"], partition)[0][1], 2 ** 50, "a memory topic issues no offset again")
         member = clients.consumer(node, **{"group.id": "g"})
         self.addCleanup(member.close)
         self.assertEqual(member.committed([TopicPartition("early", 0)], LIMIT_S)[0].offset, 0)

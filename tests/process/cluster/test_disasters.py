@@ -167,11 +167,13 @@ class LostNodes(ArchiveTest):
         wait_until(lambda: committed(self.node, partitions=partitions) == [b"new"] * 14, "no half of the transaction", LIMIT_S, 0.5)
         self.assertEqual(len(self.await_whole(self.node)["nodes"]), 3)
 
-    def test_a_part_with_damaged_or_missing_objects_does_not_replace_a_lagging_replica(self):
+    def test_a_part_with_damaged_objects_does_not_replace_a_lagging_replica(self):
         nodes = self.listed_nodes(5)
         lagging, *lost = holders_of_a_group(nodes)
         self.node = next(node for node in nodes if node not in (lagging, *lost))
         self.topic("t", "--partitions", "14")
+        for partition in range(14):
+            clients.produce(self.node, "t", [b"replicated"], partition)
         self.await_whole(self.node)
         lagging.terminate()
         for partition in range(14):
@@ -183,13 +185,15 @@ class LostNodes(ArchiveTest):
         command = ("cluster", "recover", "--lost", ",".join(str(id_of(node)) for node in lost))
         wait_until(lambda: b"Group 1 begins again from the archive" in self.run_cli(*command, "--dry-run").out, "the part is newer", LIMIT_S)
         packs = [self.folder / name for name in self.objects() if name.endswith("-pack") and "/group-1/" in name]
-        from_replica = f"Group 1 begins again from its replica on node {id_of(lagging)}"
         for pack in packs:
             pack.write_bytes(pack.read_bytes()[:-4] + b"flip")
-        self.assertIn(from_replica, self.ok(*command, "--dry-run").out.decode())
-        for pack in packs:
-            pack.unlink()
-        self.assertIn(from_replica, self.ok(*command, "--yes").out.decode())
+        waiting = self.run_cli(*command, "--yes")
+        self.assertIn("--accept-lost 1", waiting.err)
+        self.assertIn("older replica", waiting.err)
+        told = self.ok("cluster", "recover", "--accept-lost", "1", "--yes").out.decode()
+        self.assertIn(f"Group 1 begins again from its replica on node {id_of(lagging)}", told)
+        self.await_whole(self.node)
+        self.assertEqual({clients.values(self.node, "t", partition)[0] for partition in range(14)}, {b"replicated"})
 
     def test_three_nodes_do_not_become_two(self):
         nodes = self.listed_nodes(3, **{"archive.url": ""})

@@ -131,7 +131,11 @@ class Story final : public TransactionHost {
     constexpr const char* kStates[] = {"empty",         "ongoing",         "prepare_commit",
                                        "prepare_abort", "complete_commit", "complete_abort"};
     EXPECT_FALSE(row_written_) << "one write at a time";
-    say(fmt::format("row {} {}{}", kStates[static_cast<int>(row.state)], told(row.producer), told(row.partitions)));
+    std::string aborts;
+    for (const auto& [partition, abort] : row.aborts)
+      aborts += fmt::format(", p{} aborted in {}", partition.index.value, told_number(abort.number));
+    say(fmt::format("row {} {}{}{}", kStates[static_cast<int>(row.state)], told(row.producer), told(row.partitions),
+                    aborts));
     writing_ = encode_transaction(row);
     row_written_ = std::move(done);
   }
