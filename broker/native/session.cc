@@ -156,6 +156,7 @@ void NativeSession::greet(const native::Frame& frame) {
       native::kFeatureQueues | native::kFeatureIssuers | native::kFeatureProblems | native::kFeatureBalance |
       native::kFeatureGroupWatch | native::kFeatureRollouts | native::kFeaturePolicies | native::kFeatureBacklog |
       native::kFeatureMesh | native::kFeatureRetries | native::kFeatureArchive | native::kFeatureSavedJobs);
+  welcome.set_time_ms(context_->broker.access().now().count());
   welcome.set_login_lifetime_ms(login_lifetime_ms());
   if (!caller_->login.is_anonymous()) welcome.set_principal(caller_->login.principal());
   welcome.set_idle_timeout_ms(

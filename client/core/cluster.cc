@@ -144,6 +144,8 @@ void Cluster::admit(Connection& connection) {
     const std::string& told = connection.welcome().principal();
     principal_ = told.empty() ? kAnonymousPrincipal : std::string_view(told);
   }
+  if (const std::int64_t told_ms = connection.welcome().time_ms(); told_ms != 0)
+    wall_at_steady_zero_ms_ = told_ms - runtime_.clock().steady() / Millis(1);
   // The end of an outage has the level of its warning.
   const bool was_lost = lost_nodes_.erase(connection.node()) != 0, again = was_lost || lost_one_;
   log(again ? LogLevel::warn : LogLevel::info, fmt::format("connected to node {} at {}{}", connection.node().value,
@@ -188,6 +190,13 @@ void Cluster::take_nodes(const proto::Repeated<native::pb::Node>& nodes) {
     (*found)->host = node.host();
     (*found)->port = static_cast<int>(node.port());
   }
+}
+
+std::int64_t Cluster::wall_ms() const {
+  constexpr std::int64_t kClocksDifferFromMs = 60'000;
+  const std::int64_t own = runtime_.wall_ms(), zero = wall_at_steady_zero_ms_;
+  const std::int64_t told = zero + runtime_.clock().steady() / Millis(1);
+  return zero == 0 || std::abs(own - told) < kClocksDifferFromMs ? own : told;
 }
 
 void Cluster::follow_nodes() {

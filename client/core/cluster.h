@@ -87,6 +87,8 @@ class Cluster final : public Connection::Owner {
 
   /// The nodes that serve, as the last answer has listed them.
   const std::vector<NodeId>& nodes() const { return nodes_; }
+  /// The own clock, or the cluster's time if that differs by a minute or more. Any thread may call it.
+  std::int64_t wall_ms() const;
   const std::vector<native::pb::Node>& node_addresses() const { return node_addresses_; }
   /// The leader of each Raft group; 0: it has none. Empty: the broker is a single node, or nobody has asked yet.
   const std::vector<NodeId>& group_leaders() const { return group_leaders_; }
@@ -230,6 +232,7 @@ class Cluster final : public Connection::Owner {
   std::shared_ptr<BrokerEntry> last_entry_;   ///< of the last connection; nodes that it names get it, too
   std::set<std::string> complaints_;  ///< about logins and files; they are not logged again before complain_again_
   SteadyTime complain_again_{0};
+  std::atomic<std::int64_t> wall_at_steady_zero_ms_ = 0;  ///< by the last WELCOME; 0: it has told no time
   mutable std::mutex principal_mutex_;
   std::string principal_;                  ///< guarded by principal_mutex_
   std::optional<std::string> cluster_id_;  ///< of the connections in use

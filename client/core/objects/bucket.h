@@ -51,7 +51,7 @@ struct sluice_objects::Bucket::Impl : std::enable_shared_from_this<Impl> {
   Impl(sluice::objects::CorePtr on, std::string bucket, const BucketOptions& chosen);
   void let_go() {}
 
-  std::int64_t now_ms() const { return core->runtime->wall_ms(); }
+  std::int64_t now_ms() const { return core->cluster.wall_ms(); }
   sluice::Error error(sluice::ErrorCode code, std::string_view predicate) const {
     return sluice::objects::bucket_error(code, name, predicate);
   }

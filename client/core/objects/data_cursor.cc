@@ -8,9 +8,8 @@ namespace sluice::objects {
 namespace {
 
 constexpr Millis kLongestSilence = std::chrono::seconds(2);
-/// A deposed leader may lack the newest chunks. These attempts outlast it.
-constexpr int kMostInterruptions = 10;
 constexpr Nanos kInterruptionPause = std::chrono::milliseconds(100);  ///< it grows with each attempt
+constexpr int kLongestPauseAfter = 10;
 
 /// Whether the topic is deleted, or ends before the position. The subscription would then wait for ever.
 bool interrupts(const SubscriptionNotice& notice) {
@@ -107,10 +106,13 @@ void DataCursor::interrupted(const Error& why, const Done<void>& done) {
   unsubscribe();
   if (why.code == ErrorCode::unknown_topic) return done(no_bucket(bucket_.name));
   if (why.code != ErrorCode::closed || bucket_.core->ended) return done(why);
-  if (++interruptions_ > kMostInterruptions)
+  // A deposed leader may lack the newest chunks, and the election timeout decides for how long it answers.
+  if (interruptions_++ == 0) gives_up_at_ = bucket_.core->deadline(bucket_.options.timeout);
+  if (bucket_.core->runtime->clock().steady() >= gives_up_at_)
     return done(bucket_.error(ErrorCode::offset_out_of_range,
                               fmt::format("has no offset {} in partition {} of its data", position_, partition_)));
-  bucket_.core->runtime->clock().call_after(interruptions_ * kInterruptionPause, [this, done] { subscribe(done); });
+  bucket_.core->runtime->clock().call_after(std::min(interruptions_, kLongestPauseAfter) * kInterruptionPause,
+                                            [this, done] { subscribe(done); });
 }
 
 }  // namespace sluice::objects

@@ -43,6 +43,7 @@ class DataCursor {
   std::shared_ptr<const void> owner_;
   std::int64_t position_ = 0, fetched_ = 0;
   int interruptions_ = 0;  ///< since the last progress
+  SteadyTime gives_up_at_{0};
 };
 
 }  // namespace sluice::objects

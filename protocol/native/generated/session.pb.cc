@@ -165,6 +165,7 @@ void Welcome::Clear() {
   proto::clear(in_cluster_);
   proto::clear(cut_off_);
   proto::clear(login_lifetime_ms_);
+  proto::clear(time_ms_);
 }
 std::size_t Welcome::ByteSizeLong() const {
   std::size_t size = 0;
@@ -183,6 +184,7 @@ std::size_t Welcome::ByteSizeLong() const {
   size += proto::Field<proto::Plain, 13>::size(in_cluster_);
   size += proto::Field<proto::Plain, 14>::size(cut_off_);
   size += proto::Field<proto::Plain, 15>::size(login_lifetime_ms_);
+  size += proto::Field<proto::Plain, 16>::size(time_ms_);
   return remember(size);
 }
 std::uint8_t* Welcome::SerializeWithCachedSizesToArray(std::uint8_t* at) const {
@@ -201,6 +203,7 @@ std::uint8_t* Welcome::SerializeWithCachedSizesToArray(std::uint8_t* at) const {
   at = proto::Field<proto::Plain, 13>::write(in_cluster_, at);
   at = proto::Field<proto::Plain, 14>::write(cut_off_, at);
   at = proto::Field<proto::Plain, 15>::write(login_lifetime_ms_, at);
+  at = proto::Field<proto::Plain, 16>::write(time_ms_, at);
   return at;
 }
 bool Welcome::read_field(std::uint32_t tag, proto::Input& in) {
@@ -220,6 +223,7 @@ bool Welcome::read_field(std::uint32_t tag, proto::Input& in) {
     case 13: return proto::Field<proto::Plain, 13>::read(tag, in, in_cluster_);
     case 14: return proto::Field<proto::Plain, 14>::read(tag, in, cut_off_);
     case 15: return proto::Field<proto::Plain, 15>::read(tag, in, login_lifetime_ms_);
+    case 16: return proto::Field<proto::Plain, 16>::read(tag, in, time_ms_);
     default: return in.skip(tag);
   }
 }

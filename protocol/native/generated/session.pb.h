@@ -235,6 +235,10 @@ static constexpr int kLoginLifetimeMsFieldNumber = 15;
 void clear_login_lifetime_ms() { proto::clear(login_lifetime_ms_); }
 std::uint64_t login_lifetime_ms() const { return login_lifetime_ms_; }
 void set_login_lifetime_ms(std::uint64_t value) { login_lifetime_ms_ = value; }
+static constexpr int kTimeMsFieldNumber = 16;
+void clear_time_ms() { proto::clear(time_ms_); }
+std::int64_t time_ms() const { return time_ms_; }
+void set_time_ms(std::int64_t value) { time_ms_ = value; }
 void Clear() override;
 std::size_t ByteSizeLong() const override;
 std::uint8_t* SerializeWithCachedSizesToArray(std::uint8_t* at) const override;
@@ -256,6 +260,7 @@ std::string principal_{};
 bool in_cluster_{};
 bool cut_off_{};
 std::uint64_t login_lifetime_ms_{};
+std::int64_t time_ms_{};
 };
 class Notice final : public ProtoMessage {
  public:

@@ -31,6 +31,31 @@ TEST(ObjectFailover, ADownloadKeepsItsStartUntilALeaderIsReady) {
   EXPECT_EQ(yard.promises.violation(), "");
 }
 
+// The reader's node lacks the chunk, as a deposed leader does until its election timeout ends.
+TEST(ObjectFailover, AReaderWaitsForAChunkUntilItsTimeout) {
+  Yard yard(1, 3);
+  ASSERT_TRUE(yard.await([&] { return yard.bucket.put("file", "bytes"); }));
+  ObjectRow row = *decode_object_row(yard.bucket.rows({object_key("file")}).at(0).value);
+  row.extents.at(0).offset = row.extents.at(0).last_offset += 1'000;
+  ASSERT_TRUE(yard.await([&] { return yard.bucket.write_rows({{object_key("file"), encode_object_row(row)}}); }));
+  const Bucket patient = yard.client.objects(std::string(kImageBucket), {.timeout = 20s});
+  const auto read = patient.get("file");
+  yard.scheduler.run_for(19s);
+  EXPECT_FALSE(read.ready());
+  yard.run_until([&] { return read.ready() ? "" : "the read has no outcome"; });
+  EXPECT_EQ(read.get().error_or({}).code, ErrorCode::corrupt);
+}
+
+TEST(ObjectClocks, ASlowWriterLeavesTheTrashItsHour) {
+  Yard yard(1, 1);
+  std::vector<OwnerId> owners;
+  const Client client = yard.new_client(owners);
+  const Bucket slow = client.objects(std::string(kImageBucket), yard.options);
+  yard.newest_runtime().clock().set_wall_skew(-50h);
+  for (const char* const bytes : {"old", "newer"}) ASSERT_TRUE(yard.await([&] { return slow.put("file", bytes); }));
+  EXPECT_EQ(yard.await([&] { return yard.bucket.collect(); }).value().waiting_bytes, 3U);
+}
+
 TEST(ObjectsInACluster, HaveSmallerChunksAndAsFewExtents) {
   Yard yard(1, 3);
   const Bucket bucket = yard.client.objects("large", {.reserved_chunks = 1, .max_extents = 2});
