@@ -178,10 +178,12 @@ void answer_list(PlatformCall& call, InstanceList list) {
       list.add_node && (list.is_own_node || list.node == call.callers_node()) ? call.callers_node() : "";
   const auto shared = std::make_shared<const VisibleList>(
       VisibleList{std::move(list), call.sight(), std::move(*selection), std::move(callers_node)});
-  const bool shows_brokers = shared->prefix == instance_keys(kBrokersService);
-  const auto measure = [&registry, &cluster = call.cluster(), shared, shows_brokers](const TableView&) {
+  const bool shows_nodes = (shared->add_node || shared->within_node) && !shared->is_own_node;
+  const bool shows_brokers = shows_nodes || shared->prefix == instance_keys(kBrokersService);
+  const auto measure = [&registry, &cluster = call.cluster(), shared, shows_nodes, shows_brokers](const TableView&) {
     Query::Measure found = measure_list(registry, *shared);
-    if (shows_brokers && registry.service(kBrokersService) == nullptr) found.index += index_of_brokers(cluster);
+    if (shows_nodes || (shows_brokers && registry.service(kBrokersService) == nullptr))
+      found.index += index_of_brokers(cluster);
     return found;
   };
   const auto render = [&registry, &cluster = call.cluster(), &views = call.views,

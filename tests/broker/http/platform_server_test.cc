@@ -151,21 +151,23 @@ TEST_F(PlatformServerTest, AWaitOutlastsAnElectionAndEndsWithTheMajority) {
   EXPECT_EQ(stale->got(), "");
 }
 
-TEST_F(PlatformServerTest, AChangeOfTheLiveBrokersWakesTheQueriesOfTheirService) {
+TEST_F(PlatformServerTest, AChangeOfTheLiveBrokersWakesTheQueriesThatShowThem) {
   for (const int id : {1, 2, 3}) broker_.add_node(id, fmt::format("host{}", id), 9092);
   for (const bool is_down : {true, false}) {
     const int index = index_in(getting("/v1/health/service/consul")->got());
     const auto health = getting(fmt::format("/v1/health/service/consul?index={}", index));
     const auto catalog = getting(fmt::format("/v1/catalog/service/consul?index={}", index));
+    const auto nodes =
+        getting(fmt::format("/v1/catalog/nodes?index={}", index_in(getting("/v1/catalog/nodes")->got())));
     EXPECT_EQ(broker_.layout_watchers.size(), 1U);
     const auto other = getting("/v1/health/service/shop?index=1");
     broker_.tell_layout_changed();
     run(1s);
-    EXPECT_EQ(health->got() + catalog->got(), "") << "the brokers are the same";
+    EXPECT_EQ(health->got() + catalog->got() + nodes->got(), "") << "the brokers are the same";
     broker_.view.set_down(NodeId(2), is_down, clock_.steady());
     broker_.tell_layout_changed();
     run(1s);
-    for (const std::string& response : {health->got(), catalog->got()}) {
+    for (const std::string& response : {health->got(), catalog->got(), nodes->got()}) {
       EXPECT_NE(index_in(response), index);
       EXPECT_NE(response.find("host3"), std::string::npos) << response;
       EXPECT_EQ(response.find("host2") == std::string::npos, is_down) << response;
