@@ -144,6 +144,7 @@ std::vector<RecordHeader> offset_headers(const CommittedOffset& offset) {
   ByteWriter out;
   out.be(offset.topic_mark);
   out.be(offset.since_ms);
+  if (offset.unchecked_from >= Offset(0)) out.be(offset.unchecked_from.value);
   return {{std::string(kHeader), text_of(out)}};
 }
 
@@ -163,6 +164,7 @@ Result<CommittedOffset> decode_offset(std::string_view value, std::string_view h
     ByteReader mark(*own);
     offset.topic_mark = mark.be<std::uint64_t>();
     offset.since_ms = mark.be<std::int64_t>();
+    if (mark.remaining() > 0) offset.unchecked_from = Offset(mark.be<std::int64_t>());
   }
   return offset;
 }

@@ -37,6 +37,8 @@ struct CommittedOffset {
   std::int64_t expires_ms = -1;  ///< -1: as the broker's settings say
   std::int64_t since_ms = -1;    ///< since when the position has been the same; -1: not known
   std::uint64_t topic_mark = 0;  ///< the first bytes of the topic's id; 0: not known
+  /// The records from there to `offset` were not yet checked for losses at the commit; -1: there were none.
+  Offset unchecked_from{-1};
   friend bool operator==(const CommittedOffset&, const CommittedOffset&) = default;
 };
 /// Distinguishes a topic from later ones with the same name.

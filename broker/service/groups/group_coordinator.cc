@@ -92,7 +92,7 @@ GroupCoordinator::GroupCoordinator(GroupsOfShard& shard, Replica& replica, const
   shares_ = std::make_unique<ShareGroups>(shard_, host(), *records_,
                                           [this](std::string_view name) { return has_name(name); });
   load();
-  load_self_assigned();
+  load_recent_commits();
 }
 
 GroupCoordinator::~GroupCoordinator() {

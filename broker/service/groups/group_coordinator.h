@@ -147,7 +147,7 @@ class GroupCoordinator final : private GroupHost {
 
   /// Builds the groups that have members, because their clocks have to run, and reads the losses.
   void load();
-  void load_self_assigned();
+  void load_recent_commits();
   /// nullptr: it does not exist, or has only positions.
   Group* find(std::string_view group);
   std::unique_ptr<ConsumerGroup> load_consumer_group(std::string_view group);
@@ -183,6 +183,8 @@ class GroupCoordinator final : private GroupHost {
   bool has_offsets(std::string_view group) const;
   std::optional<Error> may_commit(const CommitRequest& request);
   void note_self_assigned(const CommitRequest& request, const ConnectionWatch& connection);
+  std::optional<GroupLosses::Advance> advance_of(std::string_view topic, PartitionIndex partition, Offset from,
+                                                 Offset to) const;
   void check_for_losses(const CommitRequest& request);
   void store_losses(const std::string& group, std::optional<std::string> value);
   std::optional<CommittedOffset> committed(std::string_view group, std::string_view topic,

@@ -152,6 +152,10 @@ Result<std::optional<CoordinatorRow>> GroupCoordinator::row_of(const CommitReque
         !records_->pending().contains(key) && now - old->committed_ms < options.offsets_retention_ms / 10)
       return std::nullopt;
   }
+  if (old && is_current(part.topic, *old) && advance_of(part.topic, part.partition, old->offset, part.offset))
+    next.unchecked_from = old->offset;
+  if (const auto earlier = losses_->unchecked_from(request.group, {*topic, part.partition}))
+    next.unchecked_from = *earlier;
   const std::size_t shards = shard_.context.shard_count;
   if (!old && (shard_.offsets() >= options.most_offsets / shards ||
                shard_.offset_bytes() >= options.most_offset_bytes / shards)) {
@@ -180,15 +184,23 @@ void GroupCoordinator::note_self_assigned(const CommitRequest& request, const Co
   series.last = now();
 }
 
-/// The records don't tell a tool from a consumer, so each recent commit without a member counts for the rest of its minute.
-void GroupCoordinator::load_self_assigned() {
+/// The last coordinator may not have checked the recent commits for losses. And the records don't tell a tool from a
+/// consumer, so each recent commit without a member counts for the rest of its minute.
+void GroupCoordinator::load_recent_commits() {
   const std::int64_t now_ms = wall_ms();
   std::map<std::string, std::int64_t> latest;  // by group
   records_->for_each(all_offsets_prefix(), "", [&](std::string_view key, const LatestRecord& record) {
     const auto of = parse_offset_key(key);
     const auto offset = decode_offset(record.value, record.headers);
     if (!of || !offset || Millis(offset->committed_ms) <= Millis(now_ms) - kSelfAssignedFor) return true;
-    std::int64_t& time_ms = latest[std::string(of->group)];
+    const std::string name(of->group);
+    if (auto advance = advance_of(of->topic, of->partition, offset->unchecked_from, offset->offset);
+        advance && is_current(of->topic, *offset)) {
+      const Group* const group = find(name);
+      advance->committed_ms = offset->committed_ms;
+      losses_->resume(name, group != nullptr && group->member_count() > 0, *advance);
+    }
+    std::int64_t& time_ms = latest[name];
     time_ms = std::max(time_ms, std::min(offset->committed_ms, now_ms));
     return true;
   });
@@ -202,19 +214,24 @@ void GroupCoordinator::load_self_assigned() {
   }
 }
 
-/// A memory topic promises no delivery, and skips offsets at each start.
+/// nullopt: the commit can't pass deleted records. A memory topic promises no delivery, and skips offsets at each start.
+std::optional<GroupLosses::Advance> GroupCoordinator::advance_of(std::string_view name, PartitionIndex partition,
+                                                                 Offset from, Offset to) const {
+  if (from < Offset(0) || to <= from || missed_records(from.value, to.value) == 0) return std::nullopt;
+  const TopicInfo* const topic = shard_.context.view.find(name);
+  const auto index = static_cast<std::size_t>(partition.value);
+  if (topic == nullptr || topic->settings.storage == TopicStorage::memory || !topic->settings.deletes() ||
+      index >= topic->partitions.size())
+    return std::nullopt;
+  return GroupLosses::Advance{{topic->partitions[index].group, {topic->id, partition}}, from, to};
+}
+
 void GroupCoordinator::check_for_losses(const CommitRequest& request) {
   std::vector<GroupLosses::Advance> advances;
-  for (const CommitPart& part : request.parts) {
-    const auto old = committed(request.group, part.topic, part.partition);
-    if (!old || part.offset <= old->offset || missed_records(old->offset.value, part.offset.value) == 0 ||
-        !is_current(part.topic, *old))
-      continue;
-    const TopicInfo& topic = *shard_.context.view.find(part.topic);
-    const auto index = static_cast<std::size_t>(part.partition.value);
-    if (topic.settings.storage != TopicStorage::memory && topic.settings.deletes() && index < topic.partitions.size())
-      advances.push_back({{topic.partitions[index].group, {topic.id, part.partition}}, old->offset, part.offset});
-  }
+  for (const CommitPart& part : request.parts)
+    if (const auto old = committed(request.group, part.topic, part.partition); old && is_current(part.topic, *old))
+      if (const auto advance = advance_of(part.topic, part.partition, old->offset, part.offset))
+        advances.push_back(*advance);
   losses_->check(request.group, request.generation >= 0, std::move(advances));
 }
 

@@ -18,7 +18,10 @@ void GroupLosses::restore(const std::string& group, std::string_view value) {
   const auto stored = decode_losses(value);
   if (!stored || groups_.size() == kMostGroupsWithLosses) return;
   const Millis age = std::clamp(context_.cluster_time() - Millis(stored->latest_ms), Millis(0), kLossIsRecentFor);
-  groups_[group] = {stored->total, {stored->recent, stored->topic}, context_.clock.steady() + kLossIsRecentFor - age};
+  groups_[group] = {stored->total,
+                    {stored->recent, stored->topic},
+                    context_.clock.steady() + kLossIsRecentFor - age,
+                    stored->latest_ms};
 }
 
 void GroupLosses::check(const std::string& group, bool by_member, std::vector<Advance> advances) {
@@ -34,6 +37,20 @@ void GroupLosses::check(const std::string& group, bool by_member, std::vector<Ad
   ask(std::move(asked), false);
 }
 
+void GroupLosses::resume(const std::string& group, bool by_member, Advance advance) {
+  if (const auto known = groups_.find(group); known != groups_.end() && known->second.latest_ms >= advance.committed_ms)
+    return;
+  if (!by_member) advance.to = advance.to.plus(-1);
+  postpone(group, advance);
+}
+
+std::optional<Offset> GroupLosses::unchecked_from(const std::string& group, const PartitionId& partition) const {
+  if (retried_.empty() && postponed_.empty()) return std::nullopt;
+  for (const auto* const checks : {&retried_, &postponed_})
+    if (const auto at = checks->find({group, partition}); at != checks->end()) return at->second.from;
+  return std::nullopt;
+}
+
 void GroupLosses::ask(Advances advances, bool are_postponed) {
   if (advances.empty()) return;
   ++checks_;
@@ -44,6 +61,7 @@ void GroupLosses::ask(Advances advances, bool are_postponed) {
                advances = std::move(advances)](const std::vector<LogFigures>& told) {
     if (weak.expired()) return;
     --checks_;
+    if (are_postponed) retried_.clear();
     for (std::size_t nth = 0; nth < told.size(); ++nth) {
       const auto& [group, advance] = advances[nth];
       const LogFigures& log = told[nth];
@@ -73,7 +91,7 @@ void GroupLosses::ask_postponed() {
   Advances asked;
   asked.reserve(postponed_.size());
   for (const auto& [position, advance] : postponed_) asked.emplace_back(position.first, advance);
-  postponed_.clear();
+  retried_ = std::exchange(postponed_, {});
   ask(std::move(asked), true);
 }
 
@@ -93,8 +111,11 @@ void GroupLosses::count(const std::string& group, const Advance& advance, Offset
   const auto records = static_cast<std::uint64_t>(start.value - from.value);
   const SteadyTime now = context_.clock.steady();
   OfGroup& own = groups_[group];
-  own = {own.total + records, {recent(group).records + records, topic->name}, now + kLossIsRecentFor};
-  store_(group, encode_losses({own.total, own.recent.records, topic->name, context_.cluster_time().count()}));
+  own = {own.total + records,
+         {recent(group).records + records, topic->name},
+         now + kLossIsRecentFor,
+         context_.cluster_time().count()};
+  store_(group, encode_losses({own.total, own.recent.records, topic->name, own.latest_ms}));
   if (lines_.take(now))
     log_warn(
         "group {:?} may have missed the offsets {} to {} in partition {} of topic '{}': they were deleted before its "

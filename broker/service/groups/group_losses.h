@@ -2,7 +2,7 @@
 // the loss only for a moment.
 //
 // No commit waits for it. A check without room or without an answer is made later, and counts only if the partition's start has
-// not moved since the commit. The counts are stored, but the open checks end with the coordinator.
+// not moved since the commit. The counts are stored, and a commit's record has its open check for the next coordinator.
 // Owner: GroupCoordinator. Thread safety: the shard's thread.
 #pragma once
 
@@ -38,6 +38,10 @@ class GroupLosses : public std::enable_shared_from_this<GroupLosses> {
   void restore(const std::string& group, std::string_view value);
   /// Call it before the commit is written, because some programs trim their topics right after a commit.
   void check(const std::string& group, bool by_member, std::vector<Advance> advances);
+  /// Repeats the check of a recent commit at an earlier coordinator, unless that has counted a loss since. Call it after restore().
+  void resume(const std::string& group, bool by_member, Advance advance);
+  /// Where the postponed checks of a position begin.
+  std::optional<Offset> unchecked_from(const std::string& group, const PartitionId& partition) const;
   /// The caller deletes the record.
   void forget(const std::string& group);
   PassedLoss recent(std::string_view group) const;
@@ -48,6 +52,7 @@ class GroupLosses : public std::enable_shared_from_this<GroupLosses> {
     std::uint64_t total = 0;
     PassedLoss recent;
     SteadyTime recent_until{0};
+    std::int64_t latest_ms = 0;
   };
   using Position = std::pair<std::string, PartitionId>;
   using Advances = std::vector<std::pair<std::string, Advance>>;  ///< with their groups
@@ -61,6 +66,7 @@ class GroupLosses : public std::enable_shared_from_this<GroupLosses> {
   Store store_;
   std::map<std::string, OfGroup, std::less<>> groups_;
   std::map<Position, Advance> postponed_;  ///< one for each stored position at most, and these have a limit
+  std::map<Position, Advance> retried_;    ///< the postponed checks that are under way
   Deadline retry_{context_.clock, [this] { ask_postponed(); }};
   std::map<Position, Offset> counted_below_;  ///< a repeated commit must not count again
   std::size_t checks_ = 0;                    ///< under way

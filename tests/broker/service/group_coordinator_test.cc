@@ -402,6 +402,23 @@ TEST_F(GroupCoordinatorTest, ANewCoordinatorKnowsTheSkippedRecordsUntilTheirGrou
   EXPECT_EQ(totals(), "");
 }
 
+TEST_F(GroupCoordinatorTest, ANewCoordinatorMakesTheChecksThatHadNoAnswer) {
+  make();
+  for (const std::int64_t offset : {10, 60, 70}) {
+    commit(commit_of("g", 0, offset));
+    machine->run(Millis(1'500));
+  }
+  machine->crash();
+  machine->apply(
+      CreatePartitionCommand{{CoordinatorMachine::topic_id("t"), PartitionIndex(0)}, LeaderEpoch(0), {}, Offset(50)});
+  for (int start = 0; start < 2; ++start) {
+    machine->groups().describe("g");
+    machine->run(Millis(3'000));
+    EXPECT_EQ(machine->groups().describe("g").facts.loss.records, 40U);
+    machine->crash();
+  }
+}
+
 TEST_F(GroupCoordinatorTest, OutlivesItsReplica) {
   make();
   Shard& shard = *machine->context().shard;
