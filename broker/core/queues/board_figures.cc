@@ -40,6 +40,7 @@ void add_job_tallies(const QueueState& state, std::int64_t now_ms, pb::LedQueue&
 }
 
 void add_job_ages(const JobBoard& board, std::int64_t now_ms, pb::LedQueue& into) {
+  into.set_redriven_ms(board.redriven_ms());
   using First = std::optional<DueOrder>;
   const auto first = [](const std::set<DueOrder>& order) { return order.empty() ? First() : First(*order.begin()); };
   const auto earliest = [now_ms](std::initializer_list<First> jobs) {

@@ -58,6 +58,8 @@ class JobBoard {
   void set_lease_end(OffsetRange range, Nanos ends, bool orphaned = false);
   /// Follows the applied state, whose rules only the controller changes.
   void set_rules(const QueueRules& rules) { state_.rules = rules; }
+  void note_redrive(std::int64_t now_ms) { redriven_ms_ = now_ms; }
+  std::int64_t redriven_ms() const { return redriven_ms_; }
 
  private:
   void note_freed_keys(const OffsetRange& range);
@@ -70,6 +72,7 @@ class JobBoard {
   SpooledLines lines_;
   QueueChanges& changes_;
   std::uint64_t last_line_ = 0;
+  std::int64_t redriven_ms_ = 0;
   std::vector<std::uint64_t> freed_keys_;
 };
 

@@ -80,6 +80,7 @@ void add_partition(wire::QueueDescription& all, const DescribedQueue::Part& part
   all.set_retried(all.retried() + led.retried_total());
   all.set_purged(all.purged() + led.purged_total());
   all.set_expired(all.expired() + led.expired_total());
+  all.set_redriven_ms(std::max(all.redriven_ms(), led.redriven_ms()));
 }
 
 wire::QueueDescription description_of(const DescribedQueue& described) {

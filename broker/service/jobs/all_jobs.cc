@@ -120,6 +120,7 @@ void walk_open_jobs(const JobsStepPtr& step, OffsetRange rest) {
 void answer_for_all_jobs(const JobsStepPtr& step) {
   SpoolSite& site = step->site;
   ++site.walks;
+  if (step->question.has_redrive()) site.board().note_redrive(step->now_ms);
   if (step->question.has_reset()) return walk_runs(step, Offset(0));
   const Offset next = site.state().next;
   if (step->chooses(JobState::ready))

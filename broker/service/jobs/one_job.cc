@@ -51,6 +51,7 @@ void change_one_job(const JobsStepPtr& step, const OpenJob& job, const std::stri
   if (!run_edit.empty()) board.edit_runs(run_edit);
   if (step->question.has_redrive()) {
     board.put(range_of(offset), step->redriven(job));
+    board.note_redrive(step->now_ms);
   } else {
     board.erase(range_of(offset));
     board.count(JobEvent::purged, 1);

@@ -38,6 +38,7 @@ Result<std::vector<QueueInfo>> list_of(const told::QueueList& list) {
 
 Result<QueueDescription> description_of(const told::QueueDescription& answer) {
   QueueDescription all{info_of(answer.queue()), answer.done(), answer.retried(), answer.purged(), answer.expired()};
+  all.redriven_ms = answer.redriven_ms();
   for (const auto& one : answer.settings())
     all.settings.push_back({one.name(), one.value(), one.default_value(), one.help(), one.is_default()});
   for (const auto& one : answer.partitions()) {

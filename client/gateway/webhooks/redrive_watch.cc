@@ -7,8 +7,6 @@ namespace sluice::gateway {
 namespace {
 
 constexpr Nanos kRedriveLooksEvery = std::chrono::seconds(5);
-/// A job that is due so soon may have woken by itself, because the broker has another clock.
-constexpr Millis kDueSoonWithin = std::chrono::seconds(30);
 
 }  // namespace
 
@@ -18,10 +16,6 @@ RedriveWatch::RedriveWatch(const Context& context, const std::string& queue, Uni
 void RedriveWatch::watch_until(SteadyTime pause_ends) {
   if (std::exchange(pause_ends_, pause_ends) == pause_ends) return;
   life_.renew();
-  if (pause_ends == SteadyTime(0)) {
-    dead_ = 0;
-    due_ = WallTime(0);
-  }
   look_later();
 }
 
@@ -34,25 +28,12 @@ void RedriveWatch::look() {
       context_.on_loop(life_, std::bind_front(&RedriveWatch::on_queue, this)));
 }
 
-/// A redrive has happened if fewer jobs are dead, or if the waiting ones are gone before their time.
+/// A redrive before the pause may count, too. That costs one post.
 void RedriveWatch::on_queue(const Result<sluice_queues::QueueDescription>& described) {
-  if (!described || !described->queue.complete) return look_later();
-  const sluice_queues::JobCounts& jobs = described->queue.jobs;
-  const std::uint64_t dead = jobs.dead + described->expired;
-  const bool one_should_wait = due_ > context_.clock.wall() + kDueSoonWithin;
-  if (dead < std::exchange(dead_, dead) || (one_should_wait && jobs.waiting == 0)) {
-    due_ = WallTime(0);
-    return seen_();
-  }
-  if (one_should_wait || jobs.waiting == 0) return look_later();
-  context_.clients.reading.admin()
-      .peek_jobs(queue_, {.state = "waiting", .limit = 1})
-      .then(context_.on_loop(life_, std::bind_front(&RedriveWatch::on_waiting, this)));
-}
-
-void RedriveWatch::on_waiting(const Result<sluice_queues::JobPage>& page) {
-  if (page && !page->jobs.empty()) due_ = WallTime(page->jobs.front().time_ms);
-  look_later();
+  if (!described || described->redriven_ms == 0 ||
+      std::exchange(redriven_ms_, described->redriven_ms) == described->redriven_ms)
+    return look_later();
+  seen_();
 }
 
 }  // namespace sluice::gateway

@@ -1,5 +1,5 @@
 // Looks for a redrive while a webhook pauses, because it tells that an operator has repaired the receiver. Workers don't hear
-// of a redrive, so this polls the queue. A purge can look the same, which costs one post.
+// of a redrive, so this polls the queue.
 // Thread safety: the loop's thread. Owner: a Sender.
 #pragma once
 
@@ -21,14 +21,12 @@ class RedriveWatch {
   void look();
   void look_later();
   void on_queue(const Result<sluice_queues::QueueDescription>& described);
-  void on_waiting(const Result<sluice_queues::JobPage>& page);
 
   const Context& context_;
   const std::string& queue_;
   UniqueFunction<void()> seen_;
   SteadyTime pause_ends_{0};
-  std::uint64_t dead_ = 0;  ///< at the last look, including the expired jobs
-  WallTime due_{0};         ///< of one waiting job
+  std::int64_t redriven_ms_ = 0;  ///< of the last one that was seen
   Deadline next_look_;
   Lifetime life_;
 };

@@ -79,6 +79,7 @@ struct QueueDescription {
   std::vector<Partition> partitions = {};  ///< by topic and number
   std::vector<Worker> workers = {};
   std::vector<Cause> causes = {};  ///< the gravest first
+  std::int64_t redriven_ms = 0;    ///< the time of the last redrive; 0: there was none since the last change of leaders
 };
 
 /// The state of one job.

@@ -469,6 +469,7 @@ void QueueDescription::Clear() {
   proto::clear(retried_);
   proto::clear(purged_);
   proto::clear(expired_);
+  proto::clear(redriven_ms_);
 }
 std::size_t QueueDescription::ByteSizeLong() const {
   std::size_t size = 0;
@@ -481,6 +482,7 @@ std::size_t QueueDescription::ByteSizeLong() const {
   size += proto::Field<proto::Plain, 7>::size(retried_);
   size += proto::Field<proto::Plain, 8>::size(purged_);
   size += proto::Field<proto::Plain, 9>::size(expired_);
+  size += proto::Field<proto::Plain, 10>::size(redriven_ms_);
   return remember(size);
 }
 std::uint8_t* QueueDescription::SerializeWithCachedSizesToArray(std::uint8_t* at) const {
@@ -493,6 +495,7 @@ std::uint8_t* QueueDescription::SerializeWithCachedSizesToArray(std::uint8_t* at
   at = proto::Field<proto::Plain, 7>::write(retried_, at);
   at = proto::Field<proto::Plain, 8>::write(purged_, at);
   at = proto::Field<proto::Plain, 9>::write(expired_, at);
+  at = proto::Field<proto::Plain, 10>::write(redriven_ms_, at);
   return at;
 }
 bool QueueDescription::read_field(std::uint32_t tag, proto::Input& in) {
@@ -506,6 +509,7 @@ bool QueueDescription::read_field(std::uint32_t tag, proto::Input& in) {
     case 7: return proto::Field<proto::Plain, 7>::read(tag, in, retried_);
     case 8: return proto::Field<proto::Plain, 8>::read(tag, in, purged_);
     case 9: return proto::Field<proto::Plain, 9>::read(tag, in, expired_);
+    case 10: return proto::Field<proto::Plain, 10>::read(tag, in, redriven_ms_);
     default: return in.skip(tag);
   }
 }

@@ -558,6 +558,10 @@ static constexpr int kExpiredFieldNumber = 9;
 void clear_expired() { proto::clear(expired_); }
 std::uint64_t expired() const { return expired_; }
 void set_expired(std::uint64_t value) { expired_ = value; }
+static constexpr int kRedrivenMsFieldNumber = 10;
+void clear_redriven_ms() { proto::clear(redriven_ms_); }
+std::int64_t redriven_ms() const { return redriven_ms_; }
+void set_redriven_ms(std::int64_t value) { redriven_ms_ = value; }
 void Clear() override;
 std::size_t ByteSizeLong() const override;
 std::uint8_t* SerializeWithCachedSizesToArray(std::uint8_t* at) const override;
@@ -573,6 +577,7 @@ std::uint64_t done_{};
 std::uint64_t retried_{};
 std::uint64_t purged_{};
 std::uint64_t expired_{};
+std::int64_t redriven_ms_{};
 };
 class JobPlace final : public ProtoMessage {
  public:

@@ -26,6 +26,7 @@ TEST_F(TimedWebhooks, ARedriveEndsThePause) {
   start();
   Receiver dying(*site, 9'000, {}, {{"attempts", "1"}}), waiting(*site, 9'001, {}, {{"backoff", "1h"}});
   dying.status = waiting.status = 503;
+  publish({.value = "goes on waiting", .due_ms = INT64_C(4'000'000'000'000)});
   for (int nth = 0; nth < 50; ++nth) publish({.value = std::to_string(nth)});
   site->run_for(10min);
   dying.status = waiting.status = 200;
@@ -36,7 +37,7 @@ TEST_F(TimedWebhooks, ARedriveEndsThePause) {
   ASSERT_TRUE(site->await([&] { return admin.redrive_jobs(dead_jobs); }));
   site->run_for(10s);
   EXPECT_EQ(site->counts["taken posts"], 50U);
-  ASSERT_TRUE(site->await([&] { return admin.redrive_jobs(retries, {.waiting = true}); }));
+  ASSERT_TRUE(site->await([&] { return admin.redrive_jobs(retries, {.retries = true}); }));
   site->run_for(10s);
   EXPECT_EQ(site->counts["taken posts"], 100U);
 }
