@@ -20,6 +20,7 @@ class Judge {
   void take(const Results& results, SteadyTime now);
   /// The failures so far have another cause. One of each kind stays, so the judge still awaits a success.
   void excuse(SteadyTime now);
+  Nanos calm_for(SteadyTime now) const { return now - last_failure_; }
   Finding finding(Kind kind, SteadyTime now) const;
 
  private:

@@ -11,6 +11,8 @@ namespace {
 
 constexpr const char *kRouteCase = "route/", *kWebhookCase = "webhook/";
 constexpr std::size_t kMostReasonBytes = 200;
+/// The cluster reports its own outages. So a route needs no successful call to show that one is over.
+constexpr Nanos kOutageEndsAfter = std::chrono::seconds(30);
 
 std::string failing_target_text(const Route& route) {
   if (!route.service.empty()) return "the service " + quote(route.service);
@@ -21,6 +23,7 @@ std::string failing_target_text(const Route& route) {
 
 std::string symptom_text(const std::string& reason) {
   if (reason == refusals::kTimedOut.reason) return "get no answer in time";
+  if (reason == kOutageReason) return "find the cluster unavailable";
   if (reason.starts_with('4')) return fmt::format("get the status {}, although such calls used to succeed", reason);
   return (reason.starts_with('5') ? "get the status " : "end with the reason ") + reason;
 }
@@ -111,6 +114,8 @@ bool Outcomes::take(const std::string& key, const Results& results) {
 bool Outcomes::decide(const std::string& key, Case& open, bool has_failed_here) {
   std::optional<Problem> problem = problem_of(key, open.verdict.reason);
   if (!problem || (!open.verdict.about.empty() && open.verdict.about != problem->about)) return false;
+  if (open.verdict.reason == kOutageReason && open.judge.calm_for(context_.clock.steady()) >= kOutageEndsAfter)
+    return false;
   open.verdict.about = problem->about;
   const auto row = board_->rows().find(key);
   const bool is_stored = row != board_->rows().end();
@@ -144,15 +149,17 @@ std::optional<Problem> Outcomes::problem_of(const std::string& key, const std::s
   if (!route || !route->target || (reason == refusals::kUnavailable.reason && route->target->has_instance()))
     return std::nullopt;
   const std::string culprit = culprit_of(route->given);
+  const std::string about = culprit.empty() ? name : culprit;
+  const std::string text = fmt::format("the route {} fails: calls of {} {}", quote(name),
+                                       failing_target_text(route->given), symptom_text(reason));
+  if (reason == kOutageReason) return Problem{kRouteFailing, text, "Check the broker: sluice status", true, about};
   const bool is_about_logins = reason == "401" || reason == "403" || reason == refusals::kLoginRequired.reason;
-  return Problem{kRouteFailing,
-                 fmt::format("the route {} fails: calls of {} {}", quote(name), failing_target_text(route->given),
-                             symptom_text(reason)),
+  return Problem{kRouteFailing, text,
                  fmt::format("Look at {}the target's log and its last change. `sluice tail {}` shows the calls. The "
                              "problem ends when calls succeed",
                              is_about_logins ? "`sluice changes` for a changed issuer or user, and at " : "",
                              names.access_topic()),
-                 true, culprit.empty() ? name : culprit};
+                 true, about};
 }
 
 }  // namespace sluice::gateway

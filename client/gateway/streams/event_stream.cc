@@ -247,6 +247,7 @@ void EventStream::beat() {
 void EventStream::end(Ending why) {
   if (is_stopped_) return;
   stop();
+  visit_.has_met_outage = why == Ending::reconnect;
   if (!visit_.is_answered())
     return visit_.refuse(why == Ending::reconnect ? refusals::kUnavailable : refusals::kLoginRequired,
                          "the stream ended before the gateway could read its topic");

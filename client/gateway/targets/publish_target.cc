@@ -82,6 +82,7 @@ class Publishing final : public HeldBody {
     if (refusal.status >= 500)
       target_.problem.raise(target_.what, stored.error().with_grant("--produce " + visit_.route->given.publish));
     visit_.has_reached_target = false;
+    visit_.has_met_outage = is_outage(stored.error());
     visit_.refuse(refusal, stored.error().message);
   }
 

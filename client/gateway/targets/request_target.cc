@@ -94,6 +94,8 @@ class Requesting final : public HeldBody {
     const bool is_operators =
         !reply && (reply.error().code == ErrorCode::unauthorized || reply.error().code == ErrorCode::no_responders);
     is_operators ? target_.problem.raise(target_.what, reply.error()) : target_.problem.clear();
+    visit_.has_met_outage =
+        !reply && (reply.error().code == ErrorCode::not_connected || reply.error().code == ErrorCode::connection_lost);
     if (!reply) return visit_.refuse(refusal_of_request(reply.error()), reply.error().message);
     auto head = head_of(*reply, visit_.route->given);
     if (!head)

@@ -56,6 +56,9 @@ struct WholeAnswer {
 
 WholeAnswer answer_for(const Refusal& refusal, std::string_view trace_id, web::Fields fields);
 /// Whether the refusal may be gone a moment later.
+/// Replaces the reason of a refusal in the results of a route, if the cluster was not available. No caller sees it.
+inline constexpr std::string_view kOutageReason = "outage";
+
 constexpr bool is_passing(const Refusal& refusal) { return refusal.status == 429 || refusal.status == 503; }
 /// The same for a stream. Browsers give a stream up for good after an error, so this is an empty stream with `retry:`.
 WholeAnswer retry_answer_for(const Refusal& refusal, std::uint64_t luck, web::Fields fields);

@@ -53,7 +53,8 @@ void Visit::count(int status) {
   if (std::exchange(is_counted_, true)) return;
   const SteadyTime now = desk.context.clock.steady();
   (route ? *route->counts : desk.without_route).count(status, reason_, caller_name(), now - began_, now);
-  if (route) route->counts->sorter.take({request(), caller_name(), status, reason_, waited_for_target(now)}, now);
+  const std::string_view reason = has_met_outage ? kOutageReason : reason_;
+  if (route) route->counts->sorter.take({request(), caller_name(), status, reason, waited_for_target(now)}, now);
   if (!tally) return;
   if (status < 500 && !reason_.empty() && !has_reached_target)
     return desk.meter.end(*std::exchange(tally, nullptr), Meter::Outcome::refused);

@@ -94,6 +94,7 @@ class Visit final : public web::Task, public RosterEntry {
   std::shared_ptr<Tally> tally;
   bool awaits_keys = false;
   // The target sets these.
+  bool has_met_outage = false;      ///< the cluster was not available for the call
   bool has_reached_target = false;  ///< the call counts, even if the caller leaves
   std::string instance, version;
   std::string_view dropped;  ///< as Passage::dropped

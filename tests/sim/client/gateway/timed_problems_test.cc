@@ -114,6 +114,15 @@ TEST_F(TimedProblems, TheFailuresOfAnOutageDoNotMakeAnIdleRouteFail) {
   EXPECT_EQ(problems_after(1min), ";");
 }
 
+TEST_F(TimedProblems, AShortOutageLeavesNoProblemAtAnIdleRoute) {
+  start();
+  site->add_route("ask", {.request = "billing.pay"});
+  site->nodes[0]->die(true);
+  for (int nth = 0; nth < 8; ++nth) EXPECT_GE(ask(0, "/ask", "lost").status, 503);
+  site->nodes[0]->boot();
+  EXPECT_EQ(problems_after(1min), ";");
+}
+
 TEST_F(TimedProblems, AFailingRouteOutlastsAnOutageAndIsFoundAfterIt) {
   start();
   const Registration instance = register_at(9'000);
