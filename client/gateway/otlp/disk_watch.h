@@ -1,4 +1,5 @@
-// Knows whether a disk of the cluster is nearly full. Telemetry then leaves the last room to other producers.
+// Knows whether the broker lacks disk space. Telemetry then leaves the last room to other producers. One nearly full node
+// doesn't count among three or more, because the others serve without it, and operators need their logs just then.
 //
 // Invariants: no request waits for the question. An idle gateway stops asking. Thread safety: the loop's thread. Owner: Receiver.
 #pragma once
@@ -16,6 +17,7 @@ class DiskWatch {
 
  private:
   void ask();
+  void take(bool lacks_room);
 
   const Context& context_;
   bool is_asking_ = false;

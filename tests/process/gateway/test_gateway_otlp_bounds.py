@@ -1,5 +1,6 @@
 """Huge and malformed export requests cost the gateway little, and a broker in trouble makes exporters try again."""
 import gzip
+import itertools
 import json
 import pathlib
 import re
@@ -15,6 +16,7 @@ import zstandard
 import otlp
 from broker import wait_until
 from gateways import SANITIZED, GatewayTest
+from nodes import NodesTest
 
 MIB = 1 << 20
 LINES = otlp.logs("shop", [otlp.line("paid")])
@@ -179,3 +181,19 @@ class OtlpBounds(GatewayTest):
         del self.node.settings["disk.min_free_bytes"]
         self.node.restart()
         self.assertEqual(receiver.export(LINES), {})
+
+
+class InACluster(NodesTest, GatewayTest):
+    def test_telemetry_goes_on_with_one_nearly_full_disk(self):
+        nodes = [self.machine(), *self.grow()[1:]]
+        self.gateways, self.numbers, self.line = [], itertools.count(), self.broker_text()
+        for node in nodes[1:]:
+            node.settings["disk.min_free_bytes"] = str(shutil.disk_usage(node.data).free * 2 // 3)
+            node.restart()
+        receiver = otlp.start(self)
+        receiver.gateway.await_problem("otlp_paused")
+        del nodes[1].settings["disk.min_free_bytes"]
+        nodes[1].restart()
+        self.await_whole(self.node)
+        self.assertEqual(receiver.export(LINES), {})
+        self.assertIn(b"disk_nearly_full", self.run_cli("status", "--output", "json").out)
