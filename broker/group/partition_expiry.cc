@@ -26,6 +26,15 @@ void ask_queues_to_free(const GroupShared& group, Partition& partition, Offset w
   group.context.observer.queues_changed(group.id, partition.state.id());
 }
 
+/// A queue can't read past an open transaction, and so can't save the delayed jobs there. The transaction's timeout ends the wait.
+std::optional<Offset> cut_before_open_transactions(const GroupShared& group, const Partition& partition,
+                                                   std::span<const RetentionSegment> segments, Offset wanted) {
+  Offset most = wanted;
+  for (const QueueState* const queue : group.queues->in(partition.state.id()))
+    most = std::min(most, partition.state.end_for(queue->rules.isolation));
+  return most == wanted || group.context.disk_full() ? wanted : last_cut_up_to(segments, most);
+}
+
 /// `retention.ms` waits for the queues. `retention.bytes` waits for one check, and only for waiting and dead jobs. The
 /// last check has `announced` its cut to the queues.
 std::optional<Offset> cut_beside_queues(const GroupShared& group, Partition& partition,
@@ -78,6 +87,7 @@ void PartitionMachine::enforce_retention(bool clock_trusted) {
       segments.push_back({segment.next, segment.size_bytes, segment.max_timestamp_ms});
     auto cut = retention_cut(settings, segments, time);
     if (time && settings.retention_ms >= 0) cut = std::max(cut, cut_stamped_ahead(*partition, segments));
+    if (cut) cut = cut_before_open_transactions(group_, *partition, segments, *cut);
     if (cut) cut = cut_beside_queues(group_, *partition, segments, *cut, announced);
     if (cut) cut = cut_of_read_records(group_, *partition, segments, *cut, announced);
     if (!cut || *cut <= partition->state.start_offset()) continue;

@@ -163,6 +163,26 @@ TEST_F(QueueSpool, UnreadDelayedJobsOfAPausedQueueOutliveRetentionByBytes) {
   EXPECT_EQ(figures().lost_total() + figures().ready(), 999U);
 }
 
+TEST_F(QueueSpool, RetentionByBytesWaitsForTheTransactionThatHoldsDelayedJobsBack) {
+  TopicSettings settings;
+  settings.retention_bytes = 20'000;
+  settings.segment_bytes = 16U << 10;
+  begin({}, 1, settings);
+  const ProducerId producer(5);
+  append(batch_of({{.value = "0 "}},
+                  {.producer_id = producer, .producer_epoch = 0, .base_sequence = 0, .transactional = true}),
+         0, {1});
+  publish_delayed(1000, [](std::int64_t job) { return job == 50 ? 72h : 0h; });
+  run(190s);
+  EXPECT_EQ(topic_start(), 0);
+  EXPECT_TRUE(answer_to<Result<void>>([&](auto done) {
+    replica().append_marker(partition(), {.producer = producer, .decision = Decision::commit, .number = 1}, done);
+  }));
+  run(130s);
+  EXPECT_GT(topic_start(), 51);
+  EXPECT_EQ(figures().waiting(), 1U);
+}
+
 TEST_F(QueueSpool, NoJobIsGivenUpWhileAnotherQueueKeepsItsRecord) {
   begin_with_retention({}, 1s);
   submit(AttachQueueCommand{partition(), QueueId(78), "other", {.keep = true}});
