@@ -148,6 +148,8 @@ void ProducerBuffer::put(Topic& topic, const Message& message, std::int64_t time
 void ProducerBuffer::put_conditional(Topic& topic, const Message& first, OutgoingBatchPtr batch,
                                      std::uint64_t generation, Call call) {
   Partition& partition = *topic.partitions[static_cast<std::size_t>(choose(topic, first))];
+  if (batch->condition && batch->condition->follows_key)
+    batch->condition->most_partitions = static_cast<std::uint32_t>(topic.count);
   const auto count = static_cast<std::size_t>(batch->count());
   counts_.sent += count - 1;  // add() has counted the first
   counts_.waiting += count - 1;

@@ -33,8 +33,8 @@ Pending<Published> Producer::publish_if(std::string_view topic, const Message& m
   if (!impl_) return kNoProducer;
   auto pending = impl_->core->pending<Published>();
   const auto done = pending.finisher();
-  if (auto taken = impl_->send_if(topic, {&message, 1}, {unchanged_since}, done, Impl::Then::wait); !taken)
-    done(taken.error());
+  const OutgoingBatch::Condition condition{.unchanged_since = unchanged_since, .follows_key = message.partition < 0};
+  if (auto taken = impl_->send_if(topic, {&message, 1}, condition, done, Impl::Then::wait); !taken) done(taken.error());
   return pending;
 }
 Pending<void> Producer::room(std::chrono::milliseconds timeout) const {

@@ -51,6 +51,7 @@ class OutgoingBatch {
     std::int64_t unchanged_since = 0;
     std::optional<TopicId> topic = {};  ///< the offset means nothing in another topic with the same name
     std::uint32_t most_partitions = 0;  ///< of the topic; 0: any number
+    bool follows_key = false;           ///< `most_partitions` becomes the number that has placed the key
   };
   std::optional<Condition> condition;
   // Its messages' outcomes.

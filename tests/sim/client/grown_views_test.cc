@@ -49,6 +49,17 @@ TEST_F(GrownViews, ATombstoneStaysWhileItHidesAValueOfAnotherPartition) {
   EXPECT_EQ(tombstones_after_purge(), "");
 }
 
+TEST_F(GrownViews, AConditionFailsInAPartitionThatTheKeyHasLeft) {
+  ASSERT_NE(partition_of_key("a", 3), 0);
+  write({.key = "other", .value = "1"});
+  const auto growth = admin().grow_topic("t", 3);
+  while (view().find("t")->partitions.size() < 3) scheduler_.run_for(1us);
+  const Message booking{.key = "a", .value = "1"};
+  EXPECT_EQ(outcome_of(producer_.publish_if("t", booking, 1)).error_or({}).code, ErrorCode::conflict);
+  run_for(1s);
+  EXPECT_EQ(outcome_of(producer_.publish_if("t", booking, 0)).value().partition, partition_of_key("a", 3));
+}
+
 TEST_F(GrownViews, AKeyBehindAnOpenTransactionHasOneCreator) {
   ASSERT_NE(partition_of_key("a", 3), 0);
   const KeyValue first = open(), second = open();
