@@ -145,7 +145,7 @@ class Batch {
   /// See begin().
   auto end() const SLUICE_LIFETIMEBOUND { return records().end(); }
   /// The number of records.
-  std::size_t size() const { return records().size(); }
+  std::size_t size() const { return records_.size(); }
   /// Whether there are no records. poll() returns such a batch if no record came in time.
   bool empty() const { return records_.empty(); }
   /// The partition's end when this batch was sent. It tells how far behind the subscriber is.
