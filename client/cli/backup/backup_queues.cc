@@ -162,6 +162,7 @@ void fit_queues(const std::filesystem::path& directory, Backup& backup) {
     for (SavedJobs& saved : queue.partitions)
       fit_jobs(directory, backup.find(saved.topic)->partitions[static_cast<std::size_t>(saved.partition)], saved,
                unsaved);
+    backup.incomplete |= unsaved.without_record != 0 || unsaved.dead != 0 || unsaved.repeated != 0;
     if (unsaved.without_record != 0)
       backup.warnings.push_back(
           fmt::format("the backup lacks {} of the queue '{}', because the topic has deleted the records",

@@ -17,9 +17,10 @@ class QueuesInBackups(GapsSetUp, QueueTest):
         super().setUp()
         self.copy = self.scratch / "backup"
 
-    def move(self, *flags):
+    def move(self, *flags, status=0):
         """Goes on with a new broker. Returns the notes of both commands."""
-        made = self.ok("backup", self.copy, *flags)
+        made = self.run_cli("backup", self.copy, *flags)
+        self.assertEqual(made.status, status, made.err)
         self.node = self.broker(**self.BROKER)
         return made.err, self.ok("restore", self.copy).err
 
@@ -83,7 +84,7 @@ class QueuesInBackups(GapsSetUp, QueueTest):
         self.ok("produce", "mail", "--delay", "30d", given=b"gone\nkept\n")
         self.ok("topic", "trim", "mail", "--before", "1", "--yes")
         self.ok("queue", "create", "unused", "attempts=3")
-        for notes in self.move("--all"):
+        for notes in self.move("--all", status=1):
             self.assertIn("lacks 1 waiting or dead job of the queue 'mailer'", notes)
         self.assertEqual([job["record"]["value"] for job in self.jobs()], ["kept"])
         self.ok("queue", "describe", "unused")
@@ -96,7 +97,7 @@ class QueuesInBackups(GapsSetUp, QueueTest):
         self.ok("produce", "mail", "done", "--key", "c")
         self.drain("true")
         wait_until(lambda: self.ok("consume", "mail").lines() == ["kept", "done", "done"], "the pass", 120, 0.5)
-        for notes in self.move():
+        for notes in self.move(status=1):
             self.assertIn("lacks 1 waiting or dead job of the queue 'mailer'", notes)
         self.assertEqual([job["record"]["value"] for job in self.jobs()], ["kept"])
 
@@ -105,7 +106,7 @@ class QueuesInBackups(GapsSetUp, QueueTest):
         self.ok("produce", "mail", "--delay", "30d", given=b"later\n" * 5_010)
         self.ok("produce", "mail", "done")
         self.drain("true")
-        self.assertIn("up to 1 finished job will run again", self.move()[1])
+        self.assertIn("up to 1 finished job will run again", self.move(status=1)[1])
         self.drain("true")
         self.await_counts(waiting=5_010, done=1)
 
