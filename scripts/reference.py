@@ -81,6 +81,8 @@ def labels_of(family: re.Match[str], functions: dict[str, str]) -> list[str]:
         return ["shard"]
     if family["name"].startswith("sluice_partition_"):
         return ["topic", "partition"]
+    if family["table"] == "BalanceMetric":
+        return list(dict.fromkeys(re.findall(r'\{\{"(\w+)",', functions.get(family["type"], ""))))
     own = next((body for body in functions.values() if f'"{family["name"]}"' in body), "")
     called = "".join(body for name, body in functions.items() if re.search(rf"(?<![.\w]){name}\(", own))
     return list(dict.fromkeys(re.findall(r'\{"(?!sluice_)(\w+)",', called)))

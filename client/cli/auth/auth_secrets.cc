@@ -38,32 +38,33 @@ struct SecretOptions {
   bool admin = false, dry_run = false, yes = false;
 
   std::vector<Flag> flags() {
-    return {known_as("--output,-o", {"--format",
-                                     "FORMAT",
-                                     "line, json, or java or librdkafka for a Kafka client's settings [line]",
-                                     &format,
-                                     {"line", "json", "java", "librdkafka"}}),
-            {"--ca-file",
-             "FILE",
-             "the file of the private CA that has issued tls.cert; or where to write the broker's own CA [for "
-             "librdkafka: sluice-ca.pem]",
-             &ca_file,
-             {},
-             Completes::files},
-            {"--secret-file",
-             "FILE",
-             "take the secret from this file, or from the input with -; 32 random characters or more",
-             &secret_file,
-             {},
-             Completes::files},
-            {"--password-file",
-             "FILE",
-             "take an existing password of any length from this file, or from the input with -; only for Kafka's PLAIN "
-             "and SCRAM",
-             &password_file,
-             {},
-             Completes::files},
-            auth_dry_run_flag(dry_run)};
+    return {
+        known_as("--output,-o", {"--format",
+                                 "FORMAT",
+                                 "line, json, or java or librdkafka for a Kafka client's settings [line]",
+                                 &format,
+                                 {"line", "json", "java", "librdkafka"}}),
+        {"--ca-file",
+         "FILE",
+         "the file of the private CA that has issued tls.cert; or where to write the broker's own CA [for "
+         "librdkafka: sluice-ca.pem]",
+         &ca_file,
+         {},
+         Completes::files},
+        {"--secret-file",
+         "FILE",
+         "take the secret from this file, or from the input with -; 32 random characters or more",
+         &secret_file,
+         {},
+         Completes::files},
+        {"--password-file",
+         "FILE",
+         "take an existing password, however short, from this file, or from the input with -; only for Kafka's PLAIN "
+         "and SCRAM",
+         &password_file,
+         {},
+         Completes::files},
+        auth_dry_run_flag(dry_run)};
   }
 };
 

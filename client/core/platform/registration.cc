@@ -285,7 +285,9 @@ void Registration::Impl::take_event(const native::pb::InstanceEvent& event) {
   switch (event.what()) {
     case native::pb::InstanceEvent::CHANGED: return take_state(event.state());
     case native::pb::InstanceEvent::TAKEN_OVER: return lose(taken_over());
-    case native::pb::InstanceEvent::REMOVED: return lose(make_error(ErrorCode::not_found, "somebody has removed it"));
+    case native::pb::InstanceEvent::REMOVED:
+      return lose(make_error(ErrorCode::not_found,
+                             "somebody has removed it, or its user has lost the permission to register it"));
     default: available_ = false; return attach_later(make_error(ErrorCode::timed_out, "the broker has forgotten it"));
   }
 }
