@@ -116,10 +116,11 @@ TEST_F(TimedProblems, TheFailuresOfAnOutageDoNotMakeAnIdleRouteFail) {
 
 TEST_F(TimedProblems, AShortOutageLeavesNoProblemAtAnIdleRoute) {
   start();
-  site->add_route("ask", {.request = "billing.pay"});
+  site->add_route("ask", {.request = "billing.pay", .deadline_ms = 200});
   site->nodes[0]->die(true);
   for (int nth = 0; nth < 8; ++nth) EXPECT_GE(ask(0, "/ask", "lost").status, 503);
   site->nodes[0]->boot();
+  EXPECT_EQ(problems_after(15s), "route_failing;");
   EXPECT_EQ(problems_after(1min), ";");
 }
 
