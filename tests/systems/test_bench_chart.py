@@ -1,0 +1,35 @@
+"""The chart of `./dev bench --chart` shows the rates against other products, the bad ones too."""
+import pathlib
+import sys
+import unittest
+from xml.etree import ElementTree
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "bench" / "families"))
+import bench_chart  # noqa: E402
+from bench_figures import Figure  # noqa: E402
+
+
+def drawn(*figures):
+    svg = ElementTree.fromstring(bench_chart.draw(list(figures), "2 cores"))
+    return [one.text for one in svg.findall("{*}text")], [one.attrib for one in svg.findall("{*}rect")[1:]]
+
+
+def rate(name, peer, *rounds):
+    return Figure("bulk", name, "MB/s", peer, 1, at_least=True, rounds=list(rounds))
+
+
+class Chart(unittest.TestCase):
+    def test_half_and_twice_the_rate_lie_on_both_sides_of_one(self):
+        texts, (ahead, behind) = drawn(rate("slow", "Kafka", (10, 5)), rate("<fast>", "Kafka", (10, 10), (10, 20), (10, 80)))
+        self.assertEqual(texts[-4:], ["bulk: <fast>, against Kafka", "2.00", "bulk: slow, against Kafka", "0.50"])
+        self.assertEqual((ahead["width"], ahead["fill"], behind["fill"]), (behind["width"], bench_chart.AHEAD, bench_chart.BEHIND))
+        self.assertAlmostEqual(float(behind["x"]) + float(behind["width"]), float(ahead["x"]), delta=0.2)
+
+    def test_floors_and_costs_are_left_out(self):
+        cost = Figure("bulk", "CPU a GB", "s", "Kafka", 1, rounds=[(4, 1)])
+        self.assertEqual(drawn(rate("writes", "floor", (10, 5)), cost)[1], [])
+
+
+if __name__ == "__main__":
+    unittest.main()
