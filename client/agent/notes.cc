@@ -11,7 +11,7 @@ int complain_of_service(const Notes& notes, std::string_view attempt, const Erro
     case ErrorCode::too_large:
       return notes.complain(error.code, problem, "correct it; --help explains the words and flags");
     case ErrorCode::not_found: return notes.complain(error.code, problem, "`sluice service list` shows what there is");
-    case ErrorCode::limit_reached: return notes.complain(error.code, problem, "`sluice service remove` makes room");
+    case ErrorCode::limit_reached: return notes.complain(error.code, problem, "`sluice service delete` makes room");
     default: return notes.complain(attempt, error.with_message(visible(error.message)));
   }
 }

@@ -118,7 +118,8 @@ std::string_view Error::advice() const {
     case ErrorCode::queue_exists: return "use it as it is, or change it with `sluice queue set`";
     case ErrorCode::name_taken: return "choose another name, because queues and consumer groups share their names";
     case ErrorCode::lease_lost: return "stop working on the job, which may run again";
-    case ErrorCode::unauthenticated: return "connect with a valid connection line; `sluice auth user add` prints one";
+    case ErrorCode::unauthenticated:
+      return "connect with a valid connection line; `sluice auth user create` or `rotate` prints one";
     case ErrorCode::unauthorized: return "ask an administrator for the right";
     case ErrorCode::conflict: return "somebody else has changed it: read it again, and decide anew";
     case ErrorCode::internal: return "see the broker's log";

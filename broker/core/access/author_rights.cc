@@ -170,7 +170,7 @@ std::vector<ItemReview::Finding> ItemReview::misdirected(const AuthView& auth,
                                  "author {} may not call",
                                  gateway::ItemKey::parse(key).value_or(gateway::ItemKey()).text(), one.target.name,
                                  address->first, *other, one.principal),
-                     "Remove the wrong instance with `sluice service remove`. If one program serves both, give the "
+                     "Remove the wrong instance with `sluice service delete`. If one program serves both, give the "
                      "author --call for both"});
       break;
     }

@@ -280,7 +280,7 @@ struct Finder {
     if (service.mark == kCrashesMeta)
       add(Severity::warning, "service_crash_loop", fmt::format("an instance of '{}' is in a crash loop", name),
           fmt::format(
-              "`sluice service show {}` names it, and its output has the cause; repair the program or its settings",
+              "`sluice service describe {}` names it, and its output has the cause; repair the program or its settings",
               name),
           lower_cased(name));
     if (service.mark == kLogsRefusedMeta)
@@ -297,9 +297,10 @@ struct Finder {
     for (const MarkedService& service : registry.marked) marked_service(service);
     for (const std::string& name : registry.unavailable)
       add(Severity::warning, "service_without_instances", fmt::format("no instance is up of '{}'", name),
-          fmt::format("`sluice service show {}` has their checks; `sluice service remove` removes instances that are "
-                      "gone for good",
-                      name),
+          fmt::format(
+              "`sluice service describe {}` has their checks; `sluice service delete` removes instances that are "
+              "gone for good",
+              name),
           lower_cased(name));
     for (const std::string& name : registry.refusing)
       add(Severity::warning, "settings_refused",
@@ -433,7 +434,8 @@ struct Finder {
   void process() {
     if (node.is_drill)
       add(Severity::notice, "drill",
-          "this node is a drill: it has an old point of the archive, and --topics may have left topics empty",
+          "this node is a drill: it has an old point of the archive, and --topics may have left topics empty, whose "
+          "jobs count as lost only here",
           "copy what you need with `sluice backup`; then stop it, and delete its data directory");
     if (node.shards.empty()) found.insert(found.begin(), stuck_shard());
     if (node.log_dropped_ago && *node.log_dropped_ago < kNewsOfTheLog)

@@ -246,7 +246,7 @@ void post_service_drain(const ApiCallPtr& call) {
     return call->fail(named.empty()
                           ? Error{Errc::not_found, fmt::format("the service has no instance '{}'", id)}
                           : Error{Errc::invalid_argument, "several hosts have an instance with this id; give `node`"},
-                      "sluice service show " + shell_word(name));
+                      "sluice service describe " + shell_word(name));
   const Instance& instance = named.front();
   plan->command = fmt::format("sluice service drain{} --node {} -- {} {}", ends ? " --undo" : "",
                               shell_word(instance.node), shell_word(name), shell_word(id));

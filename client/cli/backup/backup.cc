@@ -340,14 +340,15 @@ Command backup_verb(Session& session) {
       "whole objects.",
       "Of memory topics only the settings are copied. The positions that consumer groups have in the copied topics "
       "are part of the backup, and so are their queues.",
-      "With --all, an administrator also copies the defaults for topics, the configuration, the routes, the instances "
+      "With --all, an administrator also copies the defaults for topics, the configuration, the traffic splits, the "
+      "instances "
       "of `service register`, and the users with their rules. Such a "
       "backup has passwords and the verifiers of secrets, so only its owner can read the files."};
   verb.arguments = {{"DIR", "a directory that is new or empty", &given->directory, true, Completes::files},
                     {"TOPIC", "names or patterns: `orders.*` one token, `orders.>` one or more [all]", &given->names,
                      false, Completes::topics}};
   verb.flags = {
-      {"--all", "", "also the configuration, routes, policies, users and rules", &given->all},
+      {"--all", "", "also the configuration, traffic splits, policies, users and rules", &given->all},
       {"--verify", "", "check the backup that is in DIR, and list its topics; needs no broker", &given->verify},
       output_flag(given->output)};
   verb.examples = {{"sluice backup /backup/monday", "all topics"},

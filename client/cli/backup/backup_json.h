@@ -57,7 +57,8 @@ inline std::string other_parts_text(const Backup& backup) {
   const PlatformCounts counts = counts_of(*backup.platform);
   if (counts.policies != 0) text += ", with the policies of " + count_of(counts.policies, "service");
   return fmt::format("{}, and with {} of the configuration, {}, {} and {}", text, count_of(counts.keys, "key"),
-                     count_of(counts.users, "user"), count_of(counts.rules, "rule"), count_of(counts.routes, "route"));
+                     count_of(counts.users, "user"), count_of(counts.rules, "rule"),
+                     count_of(counts.routes, "traffic split"));
 }
 
 /// Replaces bytes that are not UTF-8, which the directory's name may have.

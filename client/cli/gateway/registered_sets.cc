@@ -32,6 +32,10 @@ std::vector<RegisteredSet> registered_sets(const Session& session, const Client&
     ++sets.back().up;
     sets.back().alerting += instance.meta.count(gateway::kAlertsMeta);
   }
+  for (const TopicInfo& topic : *topics)
+    if (const std::string name = topic.name.substr(0, topic.name.rfind('.'));
+        gateway::check_set_name(name) && std::ranges::count(sets, name, &RegisteredSet::name) == 0)
+      sets.push_back({name, GatewaySet{session, client, {name}}.command("status")});
   return sets;
 }
 

@@ -15,6 +15,7 @@ struct RegisteredSet {
   std::size_t alerting = 0;  ///< they are up, and post alerts
 };
 
+/// A set whose gateways have all stopped is among them, because its routes may still be needed.
 std::vector<RegisteredSet> registered_sets(const Session& session, const Client& client);
 /// Returns a warning for each failing route, and one notice for the other problems of each set. Only administrators get them.
 std::vector<ClusterProblem> problems_of_sets(const Session& session, const Client& client,

@@ -36,7 +36,8 @@ Result<void> read_gateways(const GatewaySet& set, SetSurvey& into) {
   for (const Instance& instance : instances) {
     // A gateway that has come back through another host leaves its old instance behind for a while.
     if (instance.state != InstanceState::up && up.contains(instance.id)) continue;
-    const bool is_new = instance.changed_ms >= into.now_ms - kGatewaySilentAfterMs;
+    // The figures are in a memory topic, which is empty after each change of its leader.
+    const bool is_new = !last.contains(instance.id) || instance.changed_ms >= into.now_ms - kGatewaySilentAfterMs;
     const gateway::Figures unheard{.version = instance.version,
                                    .state = std::string(is_new ? state_name(instance.state) : kSilentGateway)};
     std::string& state = into.gateways.try_emplace(instance.id, unheard).first->second.state;

@@ -122,7 +122,7 @@ void Backend::raise_lack(const Error& why) {
   lacking_.raise(
       {kNoInstanceCode, "the service " + why.message,
        in_mesh_.empty() && !identity_
-           ? "Start the service, or repair its failing check. This shows both: sluice service show " + name_
+           ? "Start the service, or repair its failing check. This shows both: sluice service describe " + name_
            : "Start the service, or make its instances fit its policy. This shows both: sluice mesh status"});
 }
 
@@ -137,13 +137,13 @@ void Backend::note_refusal(const Choice& instance) {
 }
 
 void Backend::raise_refusals(const std::string& id) {
-  refusals_of(id).problem.raise(
-      {kInstanceRefusesCode,
-       "the instance " + quote(id) + " of " + quote(name_) +
-           " is up, but takes no connection: its calls go to other instances",
-       "Start or remove it, and register it with --check. This shows its address and version: sluice service show " +
-           name_,
-       false});
+  refusals_of(id).problem.raise({kInstanceRefusesCode,
+                                 "the instance " + quote(id) + " of " + quote(name_) +
+                                     " is up, but takes no connection: its calls go to other instances",
+                                 "Start or remove it, and register it with --check. This shows its address and "
+                                 "version: sluice service describe " +
+                                     name_,
+                                 false});
 }
 
 void Backend::note_answer(const Choice& instance) {

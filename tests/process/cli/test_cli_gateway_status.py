@@ -68,6 +68,13 @@ class RealGateways(GatewayVerbs, GuardedGatewayTest):
         self.gateway(port=second.port)
         wait_until(lambda: self.told("status")["gateways"][1:] == [] and self.problems() == [], "also if the broker has missed the death", 90)
 
+    def test_the_broker_status_misses_the_last_gateway(self):
+        only = self.gateway()
+        self.route("a", check=True)
+        wait_until(lambda: self.broker_status().json().get("gateways"), "it is registered")
+        only.stop()
+        self.assertIn(b"no gateway is known", self.broker_status().out)
+
     def test_a_receiver_that_keeps_failing_is_a_problem(self):
         receiver = self.service()
         receiver.says("/", b"HTTP/1.1 500 No\r\n\r\n")

@@ -91,7 +91,8 @@ async function readFigures(topic: string, nowMs: number): Promise<Gateway[]> {
 function joined(heard: Gateway[] | undefined, instances: Instance[], nowMs: number): Gateway[] {
   const all = new Map(heard?.filter(({ timeMs }) => timeMs >= nowMs - FORGOTTEN_AFTER_MS).map((one) => [one.id, one]));
   for (const { id, state, version, changed_ms } of instances) {
-    const one = all.get(id) ?? gatewayOf(id, { state, version, time_ms: heard ? changed_ms : nowMs });
+    // The figures are in a memory topic, which is empty after each change of its leader.
+    const one = all.get(id) ?? gatewayOf(id, { state, version, time_ms: heard?.some((old) => old.id === id) ? changed_ms : nowMs });
     all.set(id, state === "down" || state === "suspect" ? { ...one, timeMs: 0 } : one);
   }
   return [...all.values()]
