@@ -58,6 +58,7 @@ struct ProducePart {
   std::uint32_t most_partitions = 0;  ///< that condition also fails if the topic has more; 0: any number
   /// The gate sets it if the user's storage is used up. Only the retry of a stored batch succeeds then.
   std::shared_ptr<const Error> refusal_if_new = {};
+  std::size_t most_unpacked_bytes = 0;  ///< see BatchLimits
 };
 struct ProduceRequest {
   Acks acks = Acks::all;

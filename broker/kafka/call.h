@@ -52,6 +52,8 @@ class ReplySink {
   virtual bool take_outdated_nodes() { return false; }
   /// Counts a look-up of a group's coordinator. Returns true if the client must forget that node's old address.
   virtual bool misses_coordinator(std::string_view /*group*/, NodeId /*found*/) { return false; }
+  /// See UnpackBudget::take().
+  virtual std::size_t take_unpacked_bytes(std::size_t /*batch_bytes*/) { return 0; }
   /// Only a session has them, so their requests are never passed on.
   virtual std::shared_ptr<ShareSessions> share_sessions() { return nullptr; }
 };
@@ -122,6 +124,10 @@ class KafkaCall {
   const SharedBytes& frame() const { return frame_; }
   kafka::ApiKey api() const { return request_.header.api_key; }
   std::int16_t version() const { return request_.header.api_version; }
+  std::size_t take_unpacked_bytes(std::size_t batch_bytes) const {
+    const auto sink = sink_.lock();
+    return sink ? sink->take_unpacked_bytes(batch_bytes) : 0;
+  }
   std::string name() const { return call_name(api(), version()); }
 
   /// Returns the request's body. nullopt if there is nothing left to do: the request

@@ -26,6 +26,7 @@
 #include "broker/connection/connection.h"
 #include "broker/kafka/call.h"
 #include "broker/kafka/coordinator_lookups.h"
+#include "broker/kafka/unpack_budget.h"
 #include "protocol/kafka/frame.h"
 
 namespace sluice::broker {
@@ -57,6 +58,9 @@ class KafkaSession final : public Connection, public ReplySink, private Connecti
     return is_librdkafka_ && coordinator_lookups_.is_stuck(group, found, clock().steady());
   }
   std::shared_ptr<ShareSessions> share_sessions() override;
+  std::size_t take_unpacked_bytes(std::size_t batch_bytes) override {
+    return unpack_budget_.take(batch_bytes, context_->clock.steady());
+  }
 
   /// Makes the client ask for the nodes again. The protocol has no message for that. Java's client asks when it loses a
   /// connection. Others ask only when a request fails, so their next Produce or Fetch does.
@@ -149,6 +153,7 @@ class KafkaSession final : public Connection, public ReplySink, private Connecti
   Clock::TimerId login_timer_ = 0;  ///< for the end of a token, or for the delay of a failed login
   std::string software_;
   CoordinatorLookups coordinator_lookups_;
+  UnpackBudget unpack_budget_;
   std::shared_ptr<ShareSessions> share_sessions_;  ///< null until a request needs them
 };
 

@@ -1,5 +1,5 @@
 // Reads, checks and stamps the batch's header. Every record passes through this code, so it allocates
-// memory only for errors. The layout is drawn in the header file; the offsets below are the same numbers.
+// memory only for errors and to unpack. The layout is drawn in the header file; the offsets below are the same numbers.
 #include "protocol/base/record_batch.h"
 
 #include <fmt/format.h>
@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "protocol/base/compression.h"
 #include "protocol/base/crc32c.h"
 #include "protocol/base/zigzag.h"
 
@@ -76,6 +77,15 @@ RecordTimes packed_times(const BatchHeader& header, std::int64_t now_ms) {
   const std::int64_t base_ms = header.base_timestamp_ms;
   if (header.max_timestamp_ms >= base_ms) return {base_ms, header.max_timestamp_ms};
   return {base_ms, std::max(base_ms, now_ms)};
+}
+
+base::Result<RecordTimes> check_packed_records(ByteSpan packed, const BatchHeader& header, const BatchLimits& limits) {
+  if (limits.most_unpacked_bytes == 0) return packed_times(header, limits.now_ms);
+  std::vector<std::byte> records;
+  const auto unpacked = decompress(header.codec(), packed, limits.most_unpacked_bytes, records);
+  if (unpacked) return check_plain_records(records, header);
+  if (unpacked.error().code == Errc::too_large) return packed_times(header, limits.now_ms);
+  return fail(Errc::invalid_record, "the batch can't be unpacked: " + unpacked.error().message);
 }
 
 base::Result<void> check_attributes(const BatchHeader& header) {
@@ -198,8 +208,8 @@ base::Result<BatchHeader> validate_batch(ByteSpan bytes, const BatchLimits& limi
   const ByteSpan records = bytes.subspan(kBatchHeaderSize);
   if (header->codec() != Codec::none && records.empty())
     return fail(Errc::malformed, "a compressed batch holds no bytes behind its header");
-  base::Result<RecordTimes> times =
-      header->codec() == Codec::none ? check_plain_records(records, *header) : packed_times(*header, limits.now_ms);
+  base::Result<RecordTimes> times = header->codec() == Codec::none ? check_plain_records(records, *header)
+                                                                   : check_packed_records(records, *header, limits);
   if (!times) return fail(std::move(times.error()));
   if (auto ok = check_timestamps(*times, limits); !ok) return fail(std::move(ok.error()));
   header->max_timestamp_ms = times->newest_ms;

@@ -76,13 +76,14 @@ struct BatchLimits {
   std::int64_t max_ahead_ms = 60 * 60 * 1000;  ///< a timestamp further ahead is refused
   /// A timestamp further behind is refused too, except for -1, which means no time.
   std::int64_t max_behind_ms = std::numeric_limits<std::int64_t>::max();
-  bool allows_gaps = false;  ///< the batch may be thinned, or a filler
+  bool allows_gaps = false;             ///< the batch may be thinned, or a filler
+  std::size_t most_unpacked_bytes = 0;  ///< the records of a compressed batch are checked if they take no more
 };
 
 /// Fully checks a batch from a client. `bytes` must be exactly one batch with the right CRC, counts and
 /// attributes (kafka-api: last offset delta = count - 1, count >= 1, no control bit, known codec,
-/// producer id with epoch and sequence >= 0 or none of them). Records in a compressed batch are not
-/// read. Of those in an uncompressed batch only the lengths, which must add up, and the times are read.
+/// producer id with epoch and sequence >= 0 or none of them). Of the records, only the lengths, which
+/// must add up, the offsets and the times are read. Those of a compressed batch are read only within `most_unpacked_bytes`.
 ///
 /// The returned header has the largest time of the records, whatever the batch claims. It has no log append
 /// time, which batches have that another broker stored. Call stamp_max_time() to write both into the batch.

@@ -55,6 +55,11 @@ struct ProducePlan {
   std::vector<ProducePart> parts;
 };
 
+bool is_compressed(ByteSpan batch) {
+  constexpr std::size_t kCodecAt = 22;
+  return batch.size() > kCodecAt && (batch[kCodecAt] & std::byte{7}) != std::byte{0};
+}
+
 ProducePlan make_plan(const kafka::ProduceRequest& request, const KafkaCall& call, const SharedBytes& records) {
   ProducePlan plan;
   const Refusal whole = refusal_of(request, call);
@@ -72,6 +77,8 @@ ProducePlan make_plan(const kafka::ProduceRequest& request, const KafkaCall& cal
         continue;
       }
       plan.parts.push_back({produced_topic(topic), partition.index, share_part(records, *partition.records)});
+      if (is_compressed(*partition.records))
+        plan.parts.back().most_unpacked_bytes = call.take_unpacked_bytes(partition.records->size());
     }
   }
   return plan;

@@ -223,7 +223,9 @@ ConsumerGroupDescription GroupCoordinator::describe_consumers(const std::string&
   description.group = group;
   description.state = "Dead";
   description.error =
-      Error{Errc::unknown_group, fmt::format("group '{}' not found among those of the new protocol", group)};
+      there == nullptr && !has_offsets(group)
+          ? no_group(group)
+          : Error{Errc::unknown_group, fmt::format("group '{}' not found among those of the new protocol", group)};
   return description;
 }
 

@@ -26,6 +26,7 @@ Result<ProduceService::Item> ProduceService::prepare(const ProduceRequest& reque
   limits.max_ahead_ms = settings.timestamp_after_ms;
   limits.max_behind_ms = settings.timestamp_before_ms;
   limits.allows_gaps = request.restores;
+  limits.most_unpacked_bytes = part.most_unpacked_bytes;
   auto header = validate_batch(part.batch, limits);
   if (!header) return fail(header.error());
   if (part.unchanged_since)

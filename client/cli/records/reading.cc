@@ -179,7 +179,8 @@ int Reading::finish() {
   }
   if (missing_ != 0)
     return session_.complain(fmt::format("records were missing at {}, as told above", count_of(missing_, "place")),
-                             "see the broker's log, and the topic's retention");
+                             "retention may have deleted them. If a batch can't be read, repair its producer, or see "
+                             "`sluice status` for damage");
   return interrupted && (ends_.by_itself || ends_.counted) ? kInterrupted : kDone;
 }
 
