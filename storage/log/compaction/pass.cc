@@ -22,12 +22,24 @@ Result<Progress> CompactionPass::step(std::int64_t now_ms) {
     return Progress::worked;
   }
   if (ranges_.empty()) {
+    if (lacked_room_) return fail(*lacked_room_);
     leave_note(now_ms);
     return Progress::done;
   }
   if (!rewrite_) rewrite_.emplace(context_, *removal_, ranges_.front(), generation_);
-  if (auto rewritten = rewrite_->step(); rewritten != Progress::done) return rewritten;
+  auto rewritten = rewrite_->step();
+  if (!rewritten && rewritten.error().code == Errc::no_space) return skip_range(rewritten.error());
+  if (rewritten != Progress::done) return rewritten;
   end_rewrite();
+  return Progress::worked;
+}
+
+/// Later segments may keep less, and so free the disk. Purges end here, because they must ascend.
+Progress CompactionPass::skip_range(Error why) {
+  abandon();
+  removal_->purge_below = std::min(removal_->purge_below, ranges_.front().sum.base);
+  ranges_.pop_front();
+  lacked_room_ = std::move(why);
   return Progress::worked;
 }
 

@@ -49,6 +49,7 @@ class CompactionPass {
   void begin_again_without_heads();
   void plan_rewrites();
   void end_rewrite();
+  Progress skip_range(Error why);
   void leave_note(std::int64_t now_ms);
 
   const PassContext context_;
@@ -60,7 +61,8 @@ class CompactionPass {
   Awaited<LogRead> head_check_;
   std::optional<Removal> removal_;  ///< after the scan
   std::deque<SegmentRange> ranges_;
-  std::optional<Rewrite> rewrite_;  ///< of the first range
+  std::optional<Rewrite> rewrite_;    ///< of the first range
+  std::optional<Error> lacked_room_;  ///< for a skipped range, so the pass fails at its end
   std::uint64_t removed_bytes_ = 0, purges_ = 0;
 };
 

@@ -81,6 +81,21 @@ TEST(Compaction, NothingIsPurgedBehindABatchThatCannotBeUnpacked) {
   EXPECT_EQ(header_at(m, 0).size_bytes, bad.size());
 }
 
+TEST(Compaction, ASegmentWithoutRoomForItsRewriteStopsNoOther) {
+  KeyedLog m;
+  m.limits.merge_bytes = 0;
+  m.room_bytes = 64U << 10;
+  m.put({{"a", "1"}, {"large", std::string(1U << 20, 'x')}});
+  m.seal();
+  m.put({{"b", "1"}, {"a", {}}, {"b", "2"}});
+  m.put({{"c", "1"}});
+  EXPECT_EQ(m.compact().error().code, Errc::no_space);
+  EXPECT_EQ(m.shown(), "0:a=1 1:large=x 3:a 4:b=2 5:c=1");
+  m.room_bytes = UINT64_MAX;
+  ASSERT_TRUE(m.compact());
+  EXPECT_EQ(m.shown(), "1:large=x 3:a 4:b=2 5:c=1");
+}
+
 TEST(Compaction, ItReadsOnlyTheHeadsOfLargeRecords) {
   KeyedLog m(1, {.tail_bytes = 0});
   for (const char* key : {"a", "b", "c", "d"}) m.put({{key, std::string(1U << 20, 'x')}});

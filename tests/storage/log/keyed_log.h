@@ -55,7 +55,9 @@ class KeyedLog : public LogMachine {
     plan.stable_end = stable_end();
     const auto& notes = log->compaction().notes;
     plan.purge_below = purges && !notes.empty() ? notes.back().end : Offset(0);
-    pass.emplace(PassContext{*log, *disk, limits, [] {}, [this](std::uint64_t) { return has_room; }}, plan);
+    pass.emplace(PassContext{*log, *disk, limits, [] {},
+                             [this](std::uint64_t bytes) { return has_room && bytes <= room_bytes; }},
+                 plan);
   }
   Result<Progress> step_pass() {
     auto progress = pass->step(kNow);
@@ -131,6 +133,7 @@ class KeyedLog : public LogMachine {
   CompactionOptions limits;
   PassPlan plan{};
   bool has_room = true;
+  std::uint64_t room_bytes = UINT64_MAX;
   std::optional<CompactionPass> pass;
 };
 
