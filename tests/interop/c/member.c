@@ -20,6 +20,18 @@ static void set(rd_kafka_conf_t* settings, const char* name, const char* value) 
   exit(2);
 }
 
+/// Without this callback, the library's own thread revokes the partitions, perhaps between a record's poll and its offset's store.
+static void rebalance(rd_kafka_t* consumer, rd_kafka_resp_err_t what, rd_kafka_topic_partition_list_t* partitions, void* unused) {
+  (void)unused;
+  const int gets = what == RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS;
+  if (strcmp(rd_kafka_rebalance_protocol(consumer), "COOPERATIVE") != 0) {
+    rd_kafka_assign(consumer, gets ? partitions : NULL);
+    return;
+  }
+  rd_kafka_error_t* error = gets ? rd_kafka_incremental_assign(consumer, partitions) : rd_kafka_incremental_unassign(consumer, partitions);
+  if (error) rd_kafka_error_destroy(error);
+}
+
 int main(int count, char** arguments) {
   if (count < 4) return 2;
   signal(SIGTERM, terminate);
@@ -36,6 +48,7 @@ int main(int count, char** arguments) {
     *value = '\0';
     set(settings, arguments[nth], value + 1);
   }
+  rd_kafka_conf_set_rebalance_cb(settings, rebalance);
   char error[512];
   rd_kafka_t* consumer = rd_kafka_new(RD_KAFKA_CONSUMER, settings, error, sizeof error);
   if (!consumer) {
