@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <sluice/discovery.h>
 
+#include <algorithm>
+
 #include "client/cli/base/own_rights.h"
 #include "client/cli/gateway/set_survey.h"
 
