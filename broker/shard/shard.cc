@@ -16,6 +16,7 @@
 #include "broker/shard/reclaimer.h"
 #include "broker/shard/restarts.h"
 #include "protocol/base/log.h"
+#include "storage/log/file_pool.h"
 
 namespace sluice::broker {
 namespace {
@@ -337,6 +338,7 @@ void Shard::housekeep() {
     context_.memory->trim();
   }
   memory_freed_ &= all_quiet;
+  context_.files->close_unused(now);
   check_journal_write(now);
   const bool clock_trusted = trusts_clock();
   if (!draining_) compactor_->look(clock_trusted);

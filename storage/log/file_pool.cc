@@ -116,6 +116,7 @@ bool FilePool::try_acquire(Waiter& waiter) {
   const auto entry = found->second;
   open_.splice(open_.begin(), open_, entry);
   ++entry->leases;
+  entry->used = true;
   waiter.acquired(Lease(shared_from_this(), entry));
   return true;
 }
@@ -198,6 +199,15 @@ void FilePool::let_go() {
   for (auto entry = open_.begin(); entry != open_.end();) {
     const auto here = entry++;
     if (here->leases == 0 && !here->unsynced) close(here);
+  }
+}
+
+void FilePool::close_unused(SteadyTime now) {
+  if (now < next_closing_) return;
+  next_closing_ = now + std::chrono::seconds(30);
+  for (auto entry = open_.begin(); entry != open_.end();) {
+    const auto here = entry++;
+    if (!std::exchange(here->used, false) && here->leases == 0 && !here->unsynced) close(here);
   }
 }
 

@@ -46,6 +46,23 @@ TEST(FilePool, WhoFindsAllLeasedWaits) {
   p.leases.clear();
 }
 
+TEST(FilePool, ClosesWhatHasLongBeenUnused) {
+  using std::chrono::seconds;
+  Pool p;
+  p.acquire("old");
+  p.end_first();
+  for (const int second : {0, 29, 30, 60}) {
+    p.acquire("busy");
+    p.end_first();
+    p.pool->close_unused(SteadyTime(seconds(second)));
+    EXPECT_EQ(p.pool->open_files(), second < 30 ? 2U : 1U) << second;
+  }
+  p.acquire("busy");
+  for (const int second : {90, 120}) p.pool->close_unused(SteadyTime(seconds(second)));
+  EXPECT_TRUE(p.pool->is_open("busy", FilePool::Access::buffered)) << "it has a lease";
+  p.leases.clear();
+}
+
 TEST(FilePool, ClosesTheLeastRecentlyUsed) {
   Pool p;
   for (const char* path : {"a", "b", "a"}) {
