@@ -29,7 +29,12 @@ class Growth:
                 for name, values in self.samples.items()}
 
     def table(self):
-        return "\n".join(f"{name:36}{early:9.1f}{late:9.1f}{late / early - 1:+9.1%}" for name, (early, late) in self.ends().items())
+        return "\n".join(f"{name:36}{early:9.1f}{late:9.1f}{late / early - 1:+9.1%}   {self.course(name)}" for name, (early, late) in self.ends().items())
+
+    def course(self, name):
+        """The medians of all sixths tell a leak from a cache that fills."""
+        values, step = self.samples[name], max(len(self.samples[name]) // 6, 1)
+        return " ".join(f"{statistics.median(values[at:at + step]):.0f}" for at in range(0, len(values) - step + 1, step))
 
     def too_much(self):
         return [name for name, (early, late) in self.ends().items() if late >= early * (1 + MOST_GROWTH)]
