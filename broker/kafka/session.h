@@ -114,7 +114,6 @@ class KafkaSession final : public Connection, public ReplySink, private Connecti
     bool bare = false;  ///< the client sends the exchange's messages without requests around them
     bool failed = false;
     bool awaits_key = false;  ///< of the token in its last message
-    std::optional<SteadyTime> renewed_at = {};
   };
   void require_login();
   /// Takes the client's certificate as its login.

@@ -1,5 +1,6 @@
 // KafkaSession, its login: SaslHandshake chooses a mechanism, and SaslAuthenticate carries its messages. After version 0
-// of the handshake, the messages come as bare frames instead. A client may renew its login (KIP-368).
+// of the handshake, the messages come as bare frames instead. A client may renew its login (KIP-368) at any pace,
+// because Java's client does so ever faster while its next token is late, and gives up after a refusal.
 // A client certificate is a login, too, until a SASL login replaces it.
 #include <fmt/format.h>
 
@@ -15,7 +16,6 @@ namespace sluice::broker {
 namespace {
 
 constexpr std::size_t kMostLoginFrameBytes = 64U << 10;
-constexpr Nanos kLeastRenewalInterval = std::chrono::seconds(1);
 
 /// The others would send a secret or a token in the clear.
 bool is_offered(SaslMechanism mechanism, bool confidential) {
@@ -98,12 +98,8 @@ void KafkaSession::begin_login(KafkaCall& call, std::string_view mechanism) {
     response.error_code = kafka::ErrorCode::unsupported_sasl_mechanism;
     return call.reply(response);
   }
-  if (renews) {
-    const SteadyTime now = clock().steady();
-    if (call.version() == 0 || (sasl_->renewed_at && now - *sasl_->renewed_at < kLeastRenewalInterval))
-      return call.reply(response);
-    sasl_->renewed_at = now;
-  } else {
+  if (renews && call.version() == 0) return call.reply(response);
+  if (!renews) {
     sasl_ = std::make_unique<Sasl>(Sasl{.mechanism = *chosen, .bare = call.version() == 0});
     if (caller_->login.is_user()) {
       leave_place();

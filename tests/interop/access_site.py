@@ -16,7 +16,7 @@ from builds import Missing, tool
 
 HOST, BROKER_IP, CLIENTS_IP = "broker.example", "192.0.2.1", "192.0.2.2"
 ADDRESS, TOKEN_URL = f"{HOST}:9092", f"https://{HOST}:8500/oauth2/token"
-TOKEN_LIFETIME_S = 30  # KafkaJS logs in again before each request in the last 10 s, which the broker refuses
+TOKEN_LIFETIME_S = 30  # KafkaJS logs in again before each request in the last 10 s
 LIMIT_S = 120
 
 

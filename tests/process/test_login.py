@@ -79,6 +79,13 @@ class KafkaLogin(LoginTest):
         self.assertRaises(LoginFailed, connection.log_in, "PLAIN", "anna", anna)
         self.assertTrue(connection.is_closed())
 
+    def test_renewals_of_a_login_may_follow_each_other_at_once(self):
+        """Java's client renews at nine tenths of what remains of its token, so a late token causes such a series."""
+        shop = self.add("shop --produce t")
+        connection = self.kafka()
+        for _ in range(20):
+            self.assertEqual(connection.log_in("PLAIN", "shop", shop).produce(), 0)
+
 
 class EndOfLogin(LoginTest):
     BROKER = {"settings": LoginTest.BROKER["settings"] | {"auth.token_lifetime_ms": 3000}}
