@@ -124,6 +124,7 @@ TEST_F(RecordLoopTest, TheRestOfABatchRemainsForTheGroup) {
       if (record.offset == offset) return;
   };
   EXPECT_EQ(lag_after([](const Batch&) {}), 20);
+  EXPECT_EQ(lag_after([](const Batch& batch) { EXPECT_EQ(batch.size(), 20U); }), 20);
   EXPECT_EQ(lag_after([&](const Batch& batch) { leave_at(batch, 0); }), 20);
   EXPECT_EQ(lag_after([&](const Batch& batch) { leave_at(batch.records(), 5); }), 15);
   const auto peek = [](const Batch& batch) {

@@ -3,6 +3,7 @@ import datetime
 from concurrent.futures import ThreadPoolExecutor
 
 from broker import wait_until
+from cluster_site import preload_faults, write_faults
 from gateway_verbs import GatewayVerbs
 from gateways import GatewayTest, GuardedGatewayTest
 
@@ -38,6 +39,16 @@ class Status(GatewayVerbs, GatewayTest):
         self.assertEqual([told["routes"][0][name] for name in ("calls", "p99_ms", "refusals")], [30, 20, {"\x1b": 2}])
         self.assertEqual({one["code"]: one["gateways"] for one in told["problems"]}, {"odd": ["one", "two\x1b"], "gateway_silent": []})
         self.assertNotIn(b"\x1b", self.verb("status", status=3).out)
+
+    def test_an_old_gateway_is_not_silent_while_the_topic_of_its_figures_is_empty(self):
+        command, preload = self.node.command, preload_faults(self.scratch)
+        self.node.command = lambda: preload + command()
+        self.node.restart()
+        self.local("service register sluice-gateway --id old --address 127.0.0.1:8000")
+        write_faults(self.scratch, clock_ahead_s=60)
+        self.assertEqual([one["state"] for one in self.told("status")["gateways"]], ["up"])
+        self.write_figures("old")
+        self.assertEqual([one["state"] for one in self.told("status")["gateways"]], ["silent"])
 
 
 class RealGateways(GatewayVerbs, GuardedGatewayTest):
