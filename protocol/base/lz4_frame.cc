@@ -128,4 +128,15 @@ base::Result<void> read_lz4_frames(ByteSpan compressed, BoundedOutput& out) {
   return {};
 }
 
+bool is_one_lz4_frame(ByteSpan compressed) {
+  ByteReader in(compressed);
+  if (in.le<std::uint32_t>() != kFrameMagic) return false;
+  const base::Result<FrameHeader> header = read_frame_header(in);
+  if (!header) return false;
+  for (auto mark = in.le<std::uint32_t>(); mark != 0 && !in.failed(); mark = in.le<std::uint32_t>())
+    in.skip(std::size_t{mark & ~kStoredBit} + (header->block_checksums ? 4 : 0));
+  if (header->content_checksum) in.skip(4);
+  return !in.failed() && in.remaining() == 0;
+}
+
 }  // namespace sluice

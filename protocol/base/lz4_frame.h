@@ -19,5 +19,7 @@ namespace sluice {
 /// Decompresses the frames in `compressed`, which may have one or several. Skippable frames are
 /// skipped. Errors: corrupt, too_large (more than the output's limit), unsupported (a dictionary).
 base::Result<void> read_lz4_frames(ByteSpan compressed, BoundedOutput& out);
+/// Whether the bytes are exactly one frame. It does not decode the blocks.
+bool is_one_lz4_frame(ByteSpan compressed);
 
 }  // namespace sluice

@@ -9,6 +9,7 @@
 
 #include "protocol/base/compression.h"
 #include "protocol/base/crc32c.h"
+#include "protocol/base/lz4_frame.h"
 #include "protocol/base/zigzag.h"
 
 namespace sluice {
@@ -33,9 +34,29 @@ struct RecordTimes {
   std::int64_t newest_ms = kNoTimestamp;
 };
 
-/// Checks that `records` has exactly the header's number of records, with ascending
-/// offset deltas up to the header's last one. It reads only their sizes, deltas and times.
-base::Result<RecordTimes> check_plain_records(ByteSpan records, const BatchHeader& header) {
+/// Skips a length and that many bytes. Returns nullptr if they don't end by `end`, or the length is below `least`.
+[[gnu::always_inline]] inline const std::byte* skip_field(const std::byte* at, const std::byte* end, int least) {
+  std::int32_t size = 0;
+  at = read_zigzag(at, end, size);
+  return at == nullptr || size < least || size > end - at ? nullptr : at + std::max(size, 0);
+}
+
+/// Whether a record's key, value and headers take exactly these bytes. Only a header's key can't be null.
+bool fields_fill(const std::byte* at, const std::byte* end) {
+  std::int32_t headers = 0;
+  if (at = skip_field(at, end, -1); at == nullptr) return false;
+  if (at = skip_field(at, end, -1); at == nullptr) return false;
+  if (at = read_zigzag(at, end, headers); at == nullptr) return false;
+  for (; headers > 0; --headers) {
+    if (at = skip_field(at, end, 0); at == nullptr) return false;
+    if (at = skip_field(at, end, -1); at == nullptr) return false;
+  }
+  return headers == 0 && at == end;
+}
+
+/// Checks that `records` has exactly the header's number of records, with ascending offset deltas up to the header's
+/// last one. A restore may have malformed fields, because earlier releases have stored such records.
+base::Result<RecordTimes> check_plain_records(ByteSpan records, const BatchHeader& header, bool is_restored) {
   const std::int32_t count = header.record_count;
   const auto base_ms = static_cast<std::uint64_t>(header.base_timestamp_ms);
   RecordTimes times;
@@ -51,8 +72,10 @@ base::Result<RecordTimes> check_plain_records(ByteSpan records, const BatchHeade
     std::int64_t time_delta = 0;
     const std::byte* const delta_at = read_zigzag(body + 1, next, time_delta);
     std::int32_t delta = 0;
-    if (delta_at == nullptr || read_zigzag(delta_at, next, delta) == nullptr) {
-      return fail(Errc::malformed, fmt::format("record {} of {} is cut short", i, count));
+    const std::byte* const fields = delta_at == nullptr ? nullptr : read_zigzag(delta_at, next, delta);
+    if (fields == nullptr) return fail(Errc::malformed, fmt::format("record {} of {} is cut short", i, count));
+    if (!is_restored && !fields_fill(fields, next)) {
+      return fail(Errc::malformed, fmt::format("record {} of {} has a malformed key, value or header", i, count));
     }
     if (delta <= last_delta || delta > header.last_offset_delta - (count - 1 - i)) {
       return fail(Errc::invalid_record, fmt::format("record {} of {} has offset delta {}", i, count, delta));
@@ -83,7 +106,9 @@ base::Result<RecordTimes> check_packed_records(ByteSpan packed, const BatchHeade
   if (limits.most_unpacked_bytes == 0) return packed_times(header, limits.now_ms);
   std::vector<std::byte> records;
   const auto unpacked = decompress(header.codec(), packed, limits.most_unpacked_bytes, records);
-  if (unpacked) return check_plain_records(records, header);
+  if (unpacked && header.codec() == Codec::lz4 && !is_one_lz4_frame(packed))
+    return fail(Errc::invalid_record, "the batch has several LZ4 frames, and Kafka's clients can read only one");
+  if (unpacked) return check_plain_records(records, header, limits.allows_gaps);
   if (unpacked.error().code == Errc::too_large) return packed_times(header, limits.now_ms);
   return fail(Errc::invalid_record, "the batch can't be unpacked: " + unpacked.error().message);
 }
@@ -208,8 +233,9 @@ base::Result<BatchHeader> validate_batch(ByteSpan bytes, const BatchLimits& limi
   const ByteSpan records = bytes.subspan(kBatchHeaderSize);
   if (header->codec() != Codec::none && records.empty())
     return fail(Errc::malformed, "a compressed batch holds no bytes behind its header");
-  base::Result<RecordTimes> times = header->codec() == Codec::none ? check_plain_records(records, *header)
-                                                                   : check_packed_records(records, *header, limits);
+  base::Result<RecordTimes> times = header->codec() == Codec::none
+                                        ? check_plain_records(records, *header, limits.allows_gaps)
+                                        : check_packed_records(records, *header, limits);
   if (!times) return fail(std::move(times.error()));
   if (auto ok = check_timestamps(*times, limits); !ok) return fail(std::move(ok.error()));
   header->max_timestamp_ms = times->newest_ms;

@@ -19,5 +19,12 @@ TEST(UnpackBudget, ChecksAllOfASlowProducerAndSomeOfAFastOne) {
   EXPECT_EQ(checked_at(Millis(1)), 125);
 }
 
+TEST(UnpackBudget, OneBatchASecondMayUnpackToAnyMultipleOfItsSize) {
+  UnpackBudget budget;
+  EXPECT_EQ(budget.take(1'024, SteadyTime(Millis(0))), 8U << 20);
+  EXPECT_EQ(budget.take(1'024, SteadyTime(Millis(999))), 32U << 10);
+  EXPECT_EQ(budget.take(1'024, SteadyTime(Millis(1'000))), 8U << 20);
+}
+
 }  // namespace
 }  // namespace sluice::broker
