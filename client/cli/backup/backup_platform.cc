@@ -102,7 +102,7 @@ Outcome ask_platform(const Session& session, const Admin& admin, bool with_verif
   for (const ConfigEntry& row : keys->entries)
     if (!row.ephemeral) into.config.push_back({row.key, row.value, {}, row.flags});
   const auto catalog = admin.catalog({}, session.timeout()).get();
-  if (!catalog) return unread("the routes", catalog.error());
+  if (!catalog) return unread("the traffic splits", catalog.error());
   into.routes = catalog->routes;
   into.policies = catalog->policies;
   // Nothing would judge the calls after a restore, so the copy of a rollout has gone back.

@@ -395,8 +395,8 @@ Command restore_verb(Session& session) {
       "its retention: `--set retention.ms=-1` keeps them.",
       "Consumer groups get their positions in these topics back, and queues their jobs. They must have no members or "
       "workers meanwhile.",
-      "A backup that was made with --all also restores the defaults for topics, the configuration, the routes, the "
-      "instances of `service register`, and the users with their secrets "
+      "A backup that was made with --all also restores the defaults for topics, the configuration, the traffic "
+      "splits, the instances of `service register`, and the users with their secrets "
       "and rules. That needs an administrator. A user that exists stays as it is. If you name topics, only these are "
       "restored.",
       "Let nobody write to a topic while it is restored: its records would get other offsets. The restore notices it "
@@ -407,7 +407,8 @@ Command restore_verb(Session& session) {
   verb.flags = {
       known_as("-c,--config", {"--set", "NAME=VALUE",
                                "another setting for all topics but those of buckets, as often as needed", &given->set}),
-      {"--skip-existing", "", "leave the topics, keys and routes that exist as they are", &given->skip_existing},
+      {"--skip-existing", "", "leave the topics, keys and traffic splits that exist as they are",
+       &given->skip_existing},
       {"--without-groups", "", "leave out the positions of consumer groups, and the queues", &given->without_groups},
       {"--dry-run", "", "check everything, and change nothing", &given->dry_run},
       output_flag(given->output)};

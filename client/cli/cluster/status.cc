@@ -272,7 +272,6 @@ int status(Session& session, const StatusOptions& given) {
     told.gateways = registered_sets(session, *client);
     for (ClusterProblem& one : problems_of_sets(session, *client, told.gateways))
       told.report.problems.push_back(std::move(one));
-    std::erase_if(told.gateways, [](const RegisteredSet& set) { return set.registered == 0; });
   }
   if (auto offered = platform.get()) told.platform = std::move(*offered);
   const int printed = session.print(json ? dump(as_json(told)) : as_text(told));

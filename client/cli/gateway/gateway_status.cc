@@ -249,7 +249,7 @@ int show_gateway_status(const GatewaySet& set, const GatewayOptions& given) {
       set.session.print(given.wants_json() ? config_json(survey_json(set, *survey)) : survey_text(set, *survey));
   if (!given.wants_json() && set.names.set == gateway::kDefaultName)
     for (const RegisteredSet& other : registered_sets(set.session, set.client))
-      if (other.name != set.names.set && other.registered != 0) set.session.note(other.command + " shows another set");
+      if (other.name != set.names.set) set.session.note(other.command + " shows another set");
   return printed == kDone ? exit_status_for(survey->problems) : printed;
 }
 

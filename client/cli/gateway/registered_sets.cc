@@ -4,6 +4,7 @@
 #include <sluice/discovery.h>
 
 #include <algorithm>
+#include <set>
 
 #include "client/cli/base/own_rights.h"
 #include "client/cli/gateway/set_survey.h"
@@ -14,6 +15,19 @@ namespace {
 /// A broker in trouble must still show its status soon.
 std::chrono::milliseconds patience_for_sets(const Session& session) {
   return std::min(session.timeout(), std::chrono::milliseconds(2'000));
+}
+
+/// A set without gateways counts too, if it has routes or webhooks.
+std::set<std::string> names_in_use(const Session& session, const Client& client,
+                                   const std::vector<RegisteredSet>& registered) {
+  std::set<std::string> names;
+  for (const RegisteredSet& set : registered) names.insert(set.name);
+  if (const auto keys =
+          client.admin().read_config({std::string(gateway::kDefaultName)}, patience_for_sets(session)).get())
+    for (const ConfigEntry& entry : keys->entries)
+      if (std::string name = entry.key.substr(0, entry.key.find('/')); gateway::check_set_name(name))
+        names.insert(std::move(name));
+  return names;
 }
 
 }  // namespace
@@ -34,20 +48,25 @@ std::vector<RegisteredSet> registered_sets(const Session& session, const Client&
     ++sets.back().up;
     sets.back().alerting += instance.meta.count(gateway::kAlertsMeta);
   }
-  for (const TopicInfo& topic : *topics)
-    if (const std::string name = topic.name.substr(0, topic.name.rfind('.'));
-        gateway::check_set_name(name) && std::ranges::count(sets, name, &RegisteredSet::name) == 0)
-      sets.push_back({name, GatewaySet{session, client, {name}}.command("status")});
   return sets;
 }
 
 std::vector<ClusterProblem> problems_of_sets(const Session& session, const Client& client,
                                              const std::vector<RegisteredSet>& sets) {
-  if (sets.empty() || !may_read_everything(client.admin(), patience_for_sets(session))) return {};
+  if (!may_read_everything(client.admin(), patience_for_sets(session))) return {};
   std::vector<ClusterProblem> found;
-  for (const RegisteredSet& set : sets) {
-    const auto survey = survey_set({session, client, {set.name}, patience_for_sets(session)});
-    if (!survey) break;
+  for (const std::string& name : names_in_use(session, client, sets)) {
+    const GatewaySet set{session, client, {name}, patience_for_sets(session)};
+    const auto add_notice = [&](std::string text, std::string_view advice) {
+      found.push_back(
+          {"gateway_problems", {}, "notice", std::move(text), fmt::format("{} {}", set.command("status"), advice)});
+    };
+    const auto survey = survey_set(set);
+    if (!survey) {
+      add_notice(fmt::format("the state of {} is not known: {}", name, survey.error().message), "asks again");
+      if (survey.error().code == ErrorCode::timed_out) break;
+      continue;
+    }
     SetProblems all;
     for (const SetProblem& one : survey->problems)
       if (one.code == gateway::kRouteFailing || one.code == gateway::kOtlpRefused)
@@ -55,12 +74,9 @@ std::vector<ClusterProblem> problems_of_sets(const Session& session, const Clien
       else
         all.push_back(one);
     if (!all.empty())
-      found.push_back({"gateway_problems",
-                       {},
-                       "notice",
-                       fmt::format("{} has {}{}: {}", set.name, count_of(all.size(), "problem"),
-                                   all.size() > 1 ? ", among them" : "", all.front().text),
-                       set.command + " says what to do"});
+      add_notice(fmt::format("{} has {}{}: {}", name, count_of(all.size(), "problem"),
+                             all.size() > 1 ? ", among them" : "", all.front().text),
+                 "says what to do");
   }
   return found;
 }

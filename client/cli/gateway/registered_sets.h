@@ -1,5 +1,5 @@
 // The sets of gateways that have registered, for `sluice status`.
-// Invariants: a failure leaves a set out. A broker without gateways gets one small request. Owner: `sluice gateway`.
+// Invariant: a broker without gateways gets only small requests. Owner: `sluice gateway`.
 #pragma once
 
 #include <sluice/inspection.h>
@@ -15,9 +15,10 @@ struct RegisteredSet {
   std::size_t alerting = 0;  ///< they are up, and post alerts
 };
 
-/// A set whose gateways have all stopped is among them, because its routes may still be needed.
+/// The list is empty after a failure.
 std::vector<RegisteredSet> registered_sets(const Session& session, const Client& client);
-/// Returns a warning for each failing route, and one notice for the other problems of each set. Only administrators get them.
+/// Returns a warning for each failing route, and one notice for each set that has other problems or can't be read. Only
+/// administrators get them.
 std::vector<ClusterProblem> problems_of_sets(const Session& session, const Client& client,
                                              const std::vector<RegisteredSet>& sets);
 

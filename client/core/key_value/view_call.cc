@@ -119,7 +119,7 @@ void ViewCall::described(const pb::TopicDescription& told) {
                            fmt::format("'{}' is a memory topic, and a key-value view needs one on disk", topic)));
   if (!follower().id() && !has_policy(told, "compact"))
     core().cluster.log(LogLevel::warn, fmt::format("'{0}' is not compacted, so retention deletes its keys. Run "
-                                                   "`sluice topic alter {0} --set cleanup.policy=compact`",
+                                                   "`sluice topic set {0} cleanup.policy=compact`",
                                                    topic));
   id_ = *id;
   if (!follower().follow(id_, static_cast<std::size_t>(told.partitions_size()))) return catch_up_later();

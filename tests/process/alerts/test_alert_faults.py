@@ -56,7 +56,8 @@ class TwoDeadNodes(ClusterAlerts):
         lost = self.nodes[:2]  # the gateways have connected to the first one
         self.lose(lost)
         watches[0].hook.await_alert("firing", "groups_without_leader")
-        self.refused("gateway", "status", "--timeout", "2", "--broker", str(self.nodes[2].data), says=["have no leader", "two of its three nodes"])
+        self.refused("gateway", "status", "--name", "sluice-gateway-1", "--timeout", "2", "--broker", str(self.nodes[2].data),
+                     says=["have no leader", "two of its three nodes"])
 
         def bring_back():
             for node in lost:
@@ -64,6 +65,14 @@ class TwoDeadNodes(ClusterAlerts):
             for node in lost:
                 node.await_ready()
         self.one_alert_and_one_end(watches, "groups_without_leader", "", bring_back)
+
+
+class AdminSockets(ClusterAlerts):
+    def test_no_node_says_that_all_is_well_without_a_gateway(self):
+        self.watch(1).gateways[0].stop()
+        self.run_cli("gateway", "route", "create", "a", "/a", "--name", "sluice-gateway-1", "--request", "a", "--public", "--broker", str(self.node.data))
+        for node in self.nodes:
+            wait_until(lambda: b"gateway_problems" in self.run_cli("status", "-o", "json", "--broker", str(node.data)).out, "the node has a notice")
 
 
 class TwoFrozenNodes(ClusterAlerts):

@@ -17,6 +17,7 @@ class Status(GatewayVerbs, GatewayTest):
         self.route("twin", path="/a", check=True)
         self.assertEqual(self.problems(), ["no_gateway", "bad_route", "bad_route", "bad_route"])
         self.verb("status", status=4)
+        self.assertIn(b"no gateway is known", self.run_cli("status").out)
         self.node.kill()
         self.fails("status", line=self.broker_text())
 
