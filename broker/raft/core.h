@@ -72,7 +72,8 @@ class RaftGroup::Core {
   const RaftConfiguration& configuration() const;
   LogIndex configuration_index() const;
   const RaftConfiguration& newest_configuration() const {
-    return configurations_.latest() == nullptr ? configuration() : configurations_.latest()->configuration;
+    const auto* const latest = configurations_.latest();
+    return latest == nullptr ? configuration() : latest->configuration;
   }
   LogIndex newest_configuration_index() const {
     return configurations_.latest() == nullptr ? LogIndex() : configurations_.latest()->index;
