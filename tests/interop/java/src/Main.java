@@ -5,7 +5,7 @@
 public final class Main {
   /** The client's major version. */
   static int kafka() {
-    return Integer.parseInt(org.apache.kafka.common.utils.AppInfoParser.getVersion().split("\\.")[0]);
+    return Integer.parseInt(java.util.ResourceBundle.getBundle("kafka.kafka-version").getString("version").split("\\.")[0]);
   }
 
   public static void main(String[] arguments) throws Exception {
