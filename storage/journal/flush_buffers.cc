@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <utility>
 
 #include "protocol/base/check.h"
 #include "storage/io/memory_warmer.h"
@@ -31,11 +32,7 @@ class FlushPool : public std::enable_shared_from_this<FlushPool> {
   std::shared_ptr<Buffer> take(std::size_t bytes, std::uint64_t leave) {
     collect();
     if (leave > 0 && !leaves(std::max(bytes, buffer_bytes_), leave)) return nullptr;
-    if (bytes <= buffer_bytes_ && free_ != nullptr) {
-      Buffer* buffer = free_;
-      free_ = buffer->next;
-      return share(buffer);
-    }
+    if (bytes <= buffer_bytes_ && free_ != nullptr) return share(pop_free());
     const std::size_t size = std::max(bytes, buffer_bytes_);
     if (allocated() + size > bound_) {
       trim();
@@ -50,11 +47,13 @@ class FlushPool : public std::enable_shared_from_this<FlushPool> {
   }
 
   void trim() {
-    while (free_ != nullptr) {
-      Buffer* buffer = free_;
-      free_ = buffer->next;
-      destroy(buffer);
-    }
+    while (free_ != nullptr) destroy(pop_free());
+  }
+  /// Frees as many buffers as were free all the time since the last call.
+  void free_unused() {
+    for (std::size_t left = least_free_; left > 0; --left) destroy(pop_free());
+    collect();
+    least_free_ = free_count_;
   }
   void collect() {
     Buffer* buffer = returned_.exchange(nullptr, std::memory_order_acquire);
@@ -62,6 +61,7 @@ class FlushPool : public std::enable_shared_from_this<FlushPool> {
       Buffer* next = buffer->next;
       buffer->next = free_;
       free_ = buffer;
+      ++free_count_;
       buffer = next;
     }
   }
@@ -75,6 +75,10 @@ class FlushPool : public std::enable_shared_from_this<FlushPool> {
   std::uint64_t allocated() const { return made_.load(std::memory_order_relaxed) + ahead_.bytes(); }
 
  private:
+  Buffer* pop_free() {
+    least_free_ = std::min(least_free_, --free_count_);
+    return std::exchange(free_, free_->next);
+  }
   void make_one_ahead() {
     if (allocated() + buffer_bytes_ <= bound_) ahead_.order();
   }
@@ -101,6 +105,7 @@ class FlushPool : public std::enable_shared_from_this<FlushPool> {
   std::atomic<std::uint64_t> made_{0};
   std::atomic<Buffer*> returned_{nullptr};
   Buffer* free_ = nullptr;
+  std::size_t free_count_ = 0, least_free_ = 0;
   BufferStock ahead_;
 };
 
@@ -168,6 +173,12 @@ void FlushBuffers::trim() {
   if (carving_.size == buffer_bytes_) carving_ = {};
   pool_->collect();
   pool_->trim();
+}
+
+void FlushBuffers::free_unused(SteadyTime now) {
+  if (now < next_freeing_) return;
+  next_freeing_ = now + std::chrono::seconds(30);
+  pool_->free_unused();
 }
 
 std::uint64_t FlushBuffers::allocated_bytes() const { return pool_->allocated(); }

@@ -11,6 +11,7 @@
 #include <memory>
 
 #include "protocol/base/bytes.h"
+#include "protocol/base/clock.h"
 #include "protocol/base/error.h"
 
 namespace sluice::storage {
@@ -47,12 +48,15 @@ class FlushBuffers {
 
   /// Frees the pooled buffers that are not in use.
   void trim();
+  /// Call this often. It frees the buffers that were not needed for 30 seconds, or a busy shard would keep its peak for ever.
+  void free_unused(SteadyTime now);
   std::uint64_t allocated_bytes() const;
   std::uint32_t buffer_bytes() const { return buffer_bytes_; }
 
  private:
   std::uint32_t buffer_bytes_;
   std::shared_ptr<FlushPool> pool_;
+  SteadyTime next_freeing_{0};
   Region carving_;  ///< the rest of the buffer being carved
   std::weak_ptr<const void> lent_owner_;
   Region lending_;  ///< the rest of the last buffer of lend(), without its owner

@@ -215,6 +215,7 @@ void JournalWriter::pump() {
 
 void JournalWriter::start_write(const FlushPtr& flush) {
   if (clock_ != nullptr) flush->started = clock_->steady();
+  buffers_.free_unused(flush->started);
   const bool alone =
       in_flight_.size() == 1 && flush->records == 1 && span_of(*flush) == kJournalBlock && !flush->marker;
   lockstep_.began(flush->started, alone);

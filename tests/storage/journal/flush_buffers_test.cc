@@ -33,6 +33,23 @@ TEST(FlushBuffersTest, TheOneAheadTakesNoneAway) {
   }
 }
 
+TEST(FlushBuffersTest, APeakIsFreedWhileASmallerLoadGoesOn) {
+  FlushBuffers buffers(kFlush, 10 * kFlush);
+  const auto buffers_after = [&](std::size_t needed, int second) {
+    std::vector<FlushBuffers::Region> taken;
+    while (taken.size() < needed) taken.push_back(buffers.take_whole(kFlush).value());
+    taken.clear();
+    buffers.free_unused(SteadyTime(std::chrono::seconds(second)));
+    return buffers.allocated_bytes() / kFlush;
+  };
+  EXPECT_EQ(buffers_after(8, 0), 8U);
+  EXPECT_EQ(buffers_after(1, 20), 8U);
+  EXPECT_EQ(buffers_after(3, 25), 8U);
+  EXPECT_EQ(buffers_after(1, 30), 3U);
+  EXPECT_EQ(buffers_after(2, 60), 2U);
+  EXPECT_EQ(buffers_after(2, 90), 2U);
+}
+
 TEST(FlushBuffersTest, OneThatIsLargerThanOthersFindsItsRoom) {
   MemoryWarmer warmer;
   FlushBuffers buffers(kFlush, 4 * kFlush, &warmer);
