@@ -96,7 +96,9 @@ void Feed::give_turns() {
 }
 
 void Feed::trim() {
-  if (ring_) ring_->trim(most_bytes_);
+  // Streams resume within moments. Without this limit, the ring of a slow topic would grow for hours.
+  constexpr Millis kKeptFor = std::chrono::minutes(10);
+  if (ring_) ring_->trim(most_bytes_, (context_.clock.wall() - kKeptFor).count());
 }
 
 }  // namespace sluice::gateway

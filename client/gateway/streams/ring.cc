@@ -36,10 +36,11 @@ bool Ring::append(const Batch::Extent& extent, std::span<const Record> records, 
   return true;
 }
 
-void Ring::trim(std::size_t most_bytes) {
-  for (; bytes_ > most_bytes; arrivals_.pop_front()) {
+void Ring::trim(std::size_t most_bytes, std::int64_t oldest_ms) {
+  for (; !arrivals_.empty(); arrivals_.pop_front()) {
     Lane& lane = lanes_[arrivals_.front()];
     const Event& oldest = lane.events.front();
+    if (bytes_ <= most_bytes && oldest.time_ms >= oldest_ms) return;
     bytes_ -= memory_of(oldest);
     lane.tail = oldest.offset + 1;
     lane.by_key.erase({oldest.key, oldest.offset});

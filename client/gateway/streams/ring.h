@@ -32,8 +32,8 @@ class Ring {
   /// Returns false if the batch does not continue its partition, or if that is one too many. No event gets a time before
   /// `least_time_ms`.
   bool append(const Batch::Extent& extent, std::span<const Record> records, std::int64_t least_time_ms);
-  /// Drops the oldest events.
-  void trim(std::size_t most_bytes);
+  /// Drops the oldest events while the ring is too large, or while they are from before `oldest_ms`.
+  void trim(std::size_t most_bytes, std::int64_t oldest_ms = 0);
 
   bool is_behind_tail(const Offsets& position) const;
   bool is_ahead(const Offsets& position) const;
