@@ -100,8 +100,16 @@ async function platformatic() {
     },
     async consume() {
       const consumer = new Consumer({ ...settings, ...fewRetries, groupId });
-      const stream = await consumer.consume({ topics: [topic], mode: "committed", fallbackMode: "earliest" });
-      for await (const message of stream) consumed(message.value);
+      const read = async () => {
+        const stream = await consumer.consume({ topics: [topic], mode: "committed", fallbackMode: "earliest" });
+        for await (const message of stream) consumed(message.value);
+      };
+      // If a dead node's partitions get different leaders, the consumer still wants that node, and ends its stream.
+      const readAgain = (error) => {
+        if (![...messages(error)].some((text) => text.startsWith("Cannot find broker with node id"))) throw error;
+        return sleep(RETRY_MS).then(read).catch(readAgain);
+      };
+      await read().catch(readAgain);
     },
   };
 }
