@@ -82,8 +82,8 @@ struct BatchLimits {
 
 /// Fully checks a batch from a client. `bytes` must be exactly one batch with the right CRC, counts and
 /// attributes (kafka-api: last offset delta = count - 1, count >= 1, no control bit, known codec,
-/// producer id with epoch and sequence >= 0 or none of them). Of the records, only the lengths, which
-/// must add up, the offsets and the times are read. Those of a compressed batch are read only within `most_unpacked_bytes`.
+/// producer id with epoch and sequence >= 0 or none of them). The records' lengths must add up, also those
+/// of their keys, values and headers. The records of a compressed batch are read only within `most_unpacked_bytes`.
 ///
 /// The returned header has the largest time of the records, whatever the batch claims. It has no log append
 /// time, which batches have that another broker stored. Call stamp_max_time() to write both into the batch.

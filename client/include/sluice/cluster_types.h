@@ -93,6 +93,7 @@ struct NodeLogLevel {
   std::int64_t until_ms = 0;  ///< the wall time at which the level ends; 0 = it has no end
 };
 
+/// The nodes that a cluster has lost for good, and the losses that the operator accepts.
 struct RecoverOptions {
   std::vector<std::int32_t> lost_nodes = {};
   std::vector<std::uint32_t> accepted_groups = {};  ///< their records without a sound copy are given up
@@ -117,6 +118,7 @@ struct ArchivePoint {
   std::uint64_t size_bytes = 0;  ///< that a restore writes
 };
 
+/// The state of the archive, as `sluice archive status` shows it.
 struct ArchiveReport {
   std::string url = {};  ///< empty: the node has no archive
   std::string series = {};
