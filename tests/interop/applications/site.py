@@ -1,8 +1,8 @@
 """The brokers of one check, and the programs beside them. All listen on loopback, and end with the Site."""
 import contextlib
+import itertools
 import json
 import os
-import random
 import re
 import shutil
 import subprocess
@@ -20,6 +20,7 @@ from .topics import LIMIT_S, Topics
 POLL_S = 0.6
 EAGER = ("max.compaction.lag.ms=1000", "min.cleanable.dirty.ratio=0.01")
 PASSES = re.compile(r"^sluice_compaction_passes_total\S* (\S+)$", re.MULTILINE)
+NETWORKS = itertools.cycle(range(1, 255))  # the sites of one process run side by side
 
 
 class Shape(typing.NamedTuple):
@@ -55,7 +56,7 @@ class Site:
         self.ends.close()
 
     def start_nodes(self, ends):
-        network = f"127.{random.SystemRandom().randrange(1, 255)}.{os.getpid() % 256}"
+        network = f"127.{next(NETWORKS)}.{os.getpid() % 256}"
         for nth in range(1, self.shape.nodes + 1):
             node = broker.Broker(self.directory / f"node-{nth}", settings={
                 "kafka.advertise": "127.0.0.1", "peer.listen": f"{network}.{nth}:{PEER_PORT}", "http.listen": "", "dns.listen": "",
