@@ -51,7 +51,11 @@ class Failover(QueueTrial):
         self.publish(delayed, lambda nth: {"sluice-due": str(due_ms - nth // 5)}, partitions=1)
         self.publish(values)
         expected = [(value, 1) for value in values + delayed] + [(value, 2) for value in values if value.startswith("flaky")]
-        wait_until(lambda: len(self.confirmed) >= len(expected), "all outcomes are confirmed", LIMIT_S)
+        try:
+            wait_until(lambda: len(self.confirmed) >= len(expected), "all outcomes are confirmed", LIMIT_S)
+        except AssertionError as error:
+            missing, ran = sorted(set(expected) - {job[1:] for job in self.confirmed}), {value for _, value in self.ran}
+            self.fail(f"{error}. {len(missing)} are missing, such as {missing[:5]}; {sum(value in ran for value, _ in missing)} of them have run")
         self.assertCountEqual([job[1:] for job in self.confirmed], expected)
         self.confirmed.clear()
 
