@@ -9,9 +9,7 @@ final class Worker {
   private static volatile boolean over;
   private static final Set<String> renewed = new HashSet<>();
 
-  /** The next poll returns a renewed record again. */
   private static AcknowledgeType run(ConsumerRecord<String, String> job) {
-    if (job.value().startsWith("long") && renewed.add(job.value())) return AcknowledgeType.RENEW;
     int attempt = job.deliveryCount().get();
     System.out.println("ran " + job.partition() + " " + job.value() + " " + attempt);
     if (job.value().startsWith("bad")) return AcknowledgeType.REJECT;
@@ -31,7 +29,17 @@ final class Worker {
       while (!over) {
         var jobs = worker.poll(Duration.ofMillis(200));
         System.out.println("polled");
-        for (var job : jobs) worker.acknowledge(job, run(job));
+        List<ConsumerRecord<String, String>> others = new ArrayList<>();
+        for (var job : jobs) {
+          if (job.value().startsWith("long") && renewed.add(job.value())) {
+            // The client overlooks a renewal if another node answers the same commit later. The next poll returns the job again.
+            worker.acknowledge(job, AcknowledgeType.RENEW);
+            worker.commitSync();
+          } else {
+            others.add(job);
+          }
+        }
+        for (var job : others) worker.acknowledge(job, run(job));
         worker.commitSync().forEach((part, failure) -> {
           if (failure.isEmpty()) System.out.println("confirmed " + part.partition());
         });
