@@ -96,6 +96,11 @@ Cluster::Link* Cluster::link_of(NodeId node) {
   return links_[next_link_++ % links_.size()].get();
 }
 
+bool Cluster::is_connected_to(NodeId node) const {
+  return std::ranges::any_of(
+      links_, [node](const auto& link) { return link->node == node && link->connection && link->connection->ready(); });
+}
+
 ConnectionPtr Cluster::connection(NodeId node) {
   if (closed_) return nullptr;
   Link* link = link_of(node);
@@ -127,7 +132,7 @@ void Cluster::connect(NodeId node, SteadyTime deadline, Connected done) {
 }
 
 void Cluster::admit(Connection& connection) {
-  ++statistics_.connects;
+  const bool is_second = is_connected_to(connection.node());
   login_refusal_.reset();
   (void)greeted(connection, nullptr);
   end_needless_attempts();
@@ -138,14 +143,22 @@ void Cluster::admit(Connection& connection) {
       link->failed = false;
       link->refusal.reset();
       last_entry_ = link->entry;
+      if (is_second) runtime_.defer([held = std::exchange(link->connection, nullptr)] {});
     }
+  if (is_second) {
+    // The address may have stood for another node, which now needs a link of its own.
+    take_nodes(connection.welcome().nodes());
+    connection.close(make_error(ErrorCode::closed, "another address of the node was faster"));
+    return tell_observers();
+  }
+  ++statistics_.connects;
   {
     const std::lock_guard lock(principal_mutex_);
     const std::string& told = connection.welcome().principal();
     principal_ = told.empty() ? kAnonymousPrincipal : std::string_view(told);
   }
   if (const std::int64_t told_ms = connection.welcome().time_ms(); told_ms != 0)
-    wall_at_steady_zero_ms_ = told_ms - runtime_.clock().steady() / Millis(1);
+    wall_at_steady_zero_ms_ = told_ms - runtime_.any_steady() / Millis(1);
   // The end of an outage has the level of its warning.
   const bool was_lost = lost_nodes_.erase(connection.node()) != 0, again = was_lost || lost_one_;
   log(again ? LogLevel::warn : LogLevel::info, fmt::format("connected to node {} at {}{}", connection.node().value,
@@ -179,6 +192,11 @@ void Cluster::take_nodes(const proto::Repeated<native::pb::Node>& nodes) {
   // The socket makes its client an administrator. No address would do that.
   if (!last_entry_ || last_entry_->form() == native::BrokerForm::socket) return;
   for (const auto& node : nodes) {
+    // The node may have left the address that the program has given for it.
+    for (auto& link : links_)
+      if (link->node == NodeId(node.id()) && link->failed && !link->learned &&
+          (link->host != node.host() || link->port != static_cast<int>(node.port())))
+        link->node = NodeId();
     auto found = std::ranges::find(links_, NodeId(node.id()), &Link::node);
     if (found == links_.end()) {
       found = links_.insert(links_.end(), std::make_unique<Link>());
@@ -195,7 +213,7 @@ void Cluster::take_nodes(const proto::Repeated<native::pb::Node>& nodes) {
 std::int64_t Cluster::wall_ms() const {
   constexpr std::int64_t kClocksDifferFromMs = 60'000;
   const std::int64_t own = runtime_.wall_ms(), zero = wall_at_steady_zero_ms_;
-  const std::int64_t told = zero + runtime_.clock().steady() / Millis(1);
+  const std::int64_t told = zero + runtime_.any_steady() / Millis(1);
   return zero == 0 || std::abs(own - told) < kClocksDifferFromMs ? own : told;
 }
 

@@ -1,9 +1,9 @@
 // The connections to the nodes, and the last known layout of topics. A lost connection is made again after a jittered
 // pause. WATCH_LAYOUT keeps the layout up to date.
 //
-// Invariants: a broker has at most one connection or one attempt. A caller that waits for a connection gets an answer
-// by its deadline. A topic never loses partitions while it has the same id. An answer with an older leader epoch
-// changes no leader. All connections in use have one cluster id.
+// Invariants: an address has at most one connection or one attempt, and a node at most one ready connection. A caller
+// that waits for a connection gets an answer by its deadline. A topic never loses partitions while it has the same id.
+// An answer with an older leader epoch changes no leader. All connections in use have one cluster id.
 // Thread safety: the loop's thread. Owner: Core.
 #pragma once
 
@@ -170,6 +170,8 @@ class Cluster final : public Connection::Owner {
     std::string name() const;
   };
   Link* link_of(NodeId node);
+  /// Several links may lead to one node: an address from the program, and the one that the cluster has named.
+  bool is_connected_to(NodeId node) const;
   // cluster_dialling.cc
   Nanos step() const;
   void dial(Link& link);

@@ -65,6 +65,7 @@ Nanos Cluster::step() const { return Nanos(std::min(options_.connect_timeout, op
 
 void Cluster::dial(Link& link) {
   if (closed_ || link.attempt || link.timer != 0 || (link.connection && !link.connection->closed())) return;
+  if (is_connected_to(link.node)) return;
   refresh_entry(link);
   if (closed_) return;  // by the log's function
   link.attempt = std::make_shared<Attempt>(runtime_.clock());

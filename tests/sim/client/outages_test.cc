@@ -115,6 +115,39 @@ TEST_F(ClientOutages, TheLogCallsOnlyALostNodeConnectedAgain) {
   EXPECT_TRUE(lines->starts_with("new new ")) << *lines;
 }
 
+TEST_F(ClientOutages, AClientKeepsOneConnectionToEachNodeWhileItLooksForAnother) {
+  grow_to(3);
+  const ClientOptions options{.brokers = {"machine-1:4150", "machine-2:4150", "machine-3:4150"}};
+  const Process& process = processes_.emplace_back(scheduler_, network_, 9, options);
+  ASSERT_TRUE(outcome_of(process.client.admin().list_topics()));
+  for (int round = 0; round < 2; ++round)
+    for (Machine& slow : machines_) {
+      network_.block(process.owner(), slow.owner());
+      run_for(2s);
+      network_.unblock(process.owner(), slow.owner());
+      run_for(1s);
+    }
+  EXPECT_EQ(process.client.statistics().connections, 3U);
+  EXPECT_EQ(process.client.statistics().connects, 3U);
+}
+
+TEST_F(ClientOutages, AClientFollowsItsFirstNodeToANewName) {
+  settings_.cluster_hand_back_ms = 100'000;  // only the test moves the leader
+  grow_to(3);
+  create("t", 1);
+  const ClientOptions options{.brokers = {"machine-2:4150"}, .log = [](LogLevel, std::string_view) {}};
+  const Producer producer = processes_.emplace_back(scheduler_, network_, 9, options).client.producer();
+  ASSERT_TRUE(outcome_of(producer.publish("t", {.value = "before"})));
+  Machine& renamed = machine(NodeId(2));
+  renamed.die(false);
+  renamed.rename("renamed");
+  renamed.boot();
+  run_for(10s);
+  lead_at(NodeId(2));
+  const auto published = outcome_of(producer.publish("t", {.value = "after"}));
+  EXPECT_TRUE(published) << published.error().text();
+}
+
 TEST_F(ClientOutages, OtherNodesSendNoRequestsToAFrozenProgram) {
   grow_to(3);
   const Process& server = add_process();

@@ -73,6 +73,8 @@ class Machine {
   const std::string& zone() const { return settings_.cluster_zone; }
   NodeId id() const { return id_; }
   const std::string& host() const { return host_; }
+  /// Call this while the machine is off. Its old name leads nowhere afterwards.
+  void rename(std::string host) { host_ = std::move(host); }
   bool is_on() const { return life_ || joining_; }
   bool dismissed() const { return dismissed_; }
   OwnerId owner() const { return life_ ? life_->owner() : joining_->clock.owner(); }
@@ -103,7 +105,7 @@ class Machine {
   void end_life();
 
   const MachineSeams seams_;
-  const std::string host_;
+  std::string host_;
   std::vector<HostPort> invitation_;
   Settings settings_;
   std::unique_ptr<SimStore> store_, backup_, early_copy_;
