@@ -65,7 +65,6 @@ void HttpTransfer::add_header(const std::string& line) {
 void HttpTransfer::set_request() {
   const web::Url& url = request_.url;
   set(CURLOPT_URL, ((url.https ? "https://" : "http://") + url.authority() + url.target).c_str());
-  set(CURLOPT_PATH_AS_IS, 1L);
   set(CURLOPT_USERAGENT, "Sluice");
   set(CURLOPT_CUSTOMREQUEST, request_.method.c_str());
   if (!request_.body.empty() && request_.method == "PUT") {
