@@ -25,7 +25,7 @@ class Release(unittest.TestCase):
             (self.root / name).chmod(0o755)
         for name in ("release", "stages.sh"):
             shutil.copy(SCRIPTS / name, self.root / "scripts")
-        for words in ("init -q", "add .", "-c user.name=test -c user.email=test@localhost commit -q --no-gpg-sign -m first"):
+        for words in ("init -q", "config user.name test", "config user.email test@localhost", "config commit.gpgSign false", "add .", "commit -qm first"):
             self.git(words)
 
     def git(self, words):
