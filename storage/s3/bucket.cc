@@ -44,8 +44,7 @@ Result<std::string> region_of(const S3Options& options) {
     origin = name;
   }
   if (region.empty()) return "us-east-1";
-  constexpr std::size_t kLongestForLibcurl = 64;
-  if (!is_plain_name(region) || region.size() > kLongestForLibcurl)
+  if (!is_plain_name(region))
     return fail(Errc::config, origin + " is not the name of a region. Write one such as eu-west-1");
   return region;
 }
@@ -76,7 +75,7 @@ web::Url Bucket::object_url(std::string_view object) const {
   return url;
 }
 
-/// libcurl 7.88 signs the query as it is. So the parameters are in order, and `/` is encoded.
+/// A signature needs the parameters in order, and `/` encoded.
 web::Url Bucket::listing_url(std::string_view folder, bool only_top, std::string_view token) const {
   web::Url url = root;
   url.target += url.target.empty() ? "/?" : "?";

@@ -15,7 +15,7 @@ struct HttpRequest {
   std::string method = "GET";
   web::Url url = {};
   std::string setting = {};  ///< errors name it as the origin of the URL
-  /// Each is `name: value`. No value may be empty, because libcurl 7.88 signs such a header without sending it.
+  /// Each is `name: value`. In a signed request, the names are in lower case and no value is empty.
   std::vector<std::string> headers = {};
   ByteSpan body = {};
   /// Unless this is empty, it gets the object's bytes from `position` on.

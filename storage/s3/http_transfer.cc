@@ -7,6 +7,7 @@
 
 #include "protocol/transport/net/tls.h"
 #include "protocol/transport/web/curl/proxies.h"
+#include "storage/s3/signature.h"
 
 namespace sluice::storage::s3 {
 namespace {
@@ -65,6 +66,7 @@ void HttpTransfer::add_header(const std::string& line) {
 void HttpTransfer::set_request() {
   const web::Url& url = request_.url;
   set(CURLOPT_URL, ((url.https ? "https://" : "http://") + url.authority() + url.target).c_str());
+  set(CURLOPT_PATH_AS_IS, 1L);
   set(CURLOPT_USERAGENT, "Sluice");
   set(CURLOPT_CUSTOMREQUEST, request_.method.c_str());
   if (!request_.body.empty() && request_.method == "PUT") {
@@ -74,15 +76,11 @@ void HttpTransfer::set_request() {
     set(CURLOPT_POST, 1L);
     set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request_.body.size()));
   }
-  for (const std::string& line : request_.headers) add_header(line);
+  const bool is_signed = !request_.signer.key_id.empty();
+  for (const std::string& line : is_signed ? signed_headers(request_, std::time(nullptr)) : request_.headers)
+    add_header(line);
   if (!request_.into.empty())
     add_header(fmt::format("range: bytes={}-{}", request_.position, request_.position + request_.into.size() - 1));
-  if (const Credentials& signer = request_.signer; !signer.key_id.empty()) {
-    set(CURLOPT_AWS_SIGV4, fmt::format("aws:amz:{}:s3", request_.region).c_str());
-    set(CURLOPT_USERNAME, signer.key_id.c_str());
-    set(CURLOPT_PASSWORD, signer.secret.c_str());
-    if (!signer.session_token.empty()) add_header("x-amz-security-token: " + signer.session_token);
-  }
   set(CURLOPT_HTTPHEADER, headers_.get());
 }
 

@@ -32,12 +32,6 @@ Result<std::string> digest_header(ByteSpan content) {
   return "content-md5: " + to_base64(as_text(std::as_bytes(std::span(digest))));
 }
 
-/// libcurl resolves these in a signed path, so a request for such a key would reach another object.
-bool has_dot_segment(std::string_view key) {
-  const std::string path = fmt::format("/{}/", key);
-  return path.find("/./") != std::string::npos || path.find("/../") != std::string::npos;
-}
-
 class S3Store final : public ObjectStore {
  public:
   S3Store(S3Options options, Bucket bucket, std::unique_ptr<HttpClient> http, CredentialSource source)
@@ -96,7 +90,6 @@ class S3Store final : public ObjectStore {
     constexpr int kMostRenewals = 2;
     request.setting = host_setting_;
     request.region = bucket_.region;
-    request.headers.emplace_back("x-amz-content-sha256: UNSIGNED-PAYLOAD");
     Result<HttpAnswer> answer;
     for (int renewals = 0; renewals <= kMostRenewals; ++renewals) {
       const auto signer = credentials_.current();
@@ -118,7 +111,7 @@ class S3Store final : public ObjectStore {
     std::size_t name_bytes = 0;
     const auto add = [&, start = bucket_.prefix + folder](std::string_view key, std::uint64_t size_bytes) {
       // Consoles show a folder as an empty object whose key ends with `/`.
-      if (!key.starts_with(start) || key.empty() || key.ends_with('/') || has_dot_segment(key)) return;
+      if (!key.starts_with(start) || key.empty() || key.ends_with('/')) return;
       all.push_back({std::string(key.substr(bucket_.prefix.size())), size_bytes});
       name_bytes += all.back().name.size();
     };

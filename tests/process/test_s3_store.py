@@ -26,10 +26,6 @@ class Contract(StoreContract, MockTest):
         for self.server.ignores_ranges in (False, True):
             self.assertEqual([self.store.get("x", position, 3) for position in (0, 4, 8, 12)], [b"012", b"456", b"89", b""])
 
-    def test_a_listing_omits_keys_whose_path_leads_elsewhere(self):
-        self.server.objects |= {f"sluice/a/{name}": b"x" for name in ("../../other", "./x", "..", "..x")}
-        self.assertEqual(self.store.list("a/"), ["a/..x 1"])
-
     def test_opening_asks_nothing_and_connections_are_kept(self):
         self.assertEqual(self.server.seen, [])
         for _ in range(10):

@@ -5,6 +5,7 @@
 
 #include "storage/s3/answers.h"
 #include "storage/s3/bucket.h"
+#include "storage/s3/signature.h"
 
 namespace sluice::storage::s3 {
 namespace {
@@ -38,6 +39,19 @@ TEST(Bucket, RefusesWrongOptions) {
   for (const char* const endpoint : {"host:9000", "ftp://host", "http://host/b", "http://id:key@host"})
     EXPECT_FALSE(bucket_with({"s3://b", endpoint})) << endpoint;
   EXPECT_FALSE(bucket_with({"s3://b", "", "eu:west"}));
+}
+
+// The figures are those of the example for a listing in AWS's manual.
+TEST(Signature, IsThatOfAws) {
+  const HttpRequest request{
+      .url = {true, "examplebucket.s3.amazonaws.com", 443, "/?max-keys=2&prefix=J"},
+      .headers = {"x-amz-content-sha256: e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"},
+      .signer = {"ID", "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY"},
+      .region = "us-east-1"};
+  EXPECT_EQ(signed_headers(request, 1'369'353'600).back(),
+            "Authorization: AWS4-HMAC-SHA256 Credential=ID/20130524/us-east-1/s3/aws4_request, "
+            "SignedHeaders=host;x-amz-content-sha256;x-amz-date, "
+            "Signature=34b48302e7b5fa45bde8084f4b7868a86f0a534bc59db6670ed5711ef69dc6f7");
 }
 
 TEST(Bucket, WritesACanonicalQuery) {
