@@ -39,6 +39,14 @@ storage::PartitionLog* with_segment_limits(storage::PartitionLog& log, const Top
   return &log;
 }
 
+/// The latest time of the source's segment that has `offset`, or else `now_ms`. A copy appends its batches at these
+/// times, so `segment.ms` parts them as at the source, and retention need not wait for the newest of them all.
+std::int64_t time_at_source(const storage::LogState& source, Offset offset, std::int64_t now_ms) {
+  const auto next = std::ranges::upper_bound(source.segments, offset, {}, &storage::SegmentState::base);
+  if (next == source.segments.begin() || std::prev(next)->opened_ms < 0) return now_ms;
+  return std::min(now_ms, std::max(std::prev(next)->opened_ms, std::prev(next)->max_timestamp_ms));
+}
+
 }  // namespace
 
 Copier::Copier(Replica& replica, ReplicaContext& context, AskForCopy& ask, GroupLog::Offer offer, LogIndex least)
@@ -347,7 +355,7 @@ Result<void> Copier::append(const CopyAnswer& answer) {
       if (log_->unspilled_bytes() > 0) break;  // the next question begins here
       log_->roll();
     }
-    log_->append(batch, checkpoint_.group_time_ms);
+    log_->append(batch, time_at_source(wanted.log, header->base_offset, checkpoint_.group_time_ms));
     context_.counters.copied_bytes += batch.size();
     progress_.bytes += batch.size();
     ++progress_.steps;

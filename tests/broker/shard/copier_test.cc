@@ -111,6 +111,23 @@ TEST_F(CopierSources, ACopyRemovesADeletedPartitionThatAnEarlierCopyHasLeft) {
   EXPECT_EQ(follower.files("unknown").size(), 1U);
 }
 
+TEST_F(CopierSources, ACopyKeepsRecordsOfDifferentAgeApartForRetention) {
+  TopicSettings settings;
+  settings.segment_ms = 10'000;
+  settings.retention_ms = -1;
+  source.create(settings, 1);
+  for (const char* value : {"a", "b", "c"}) {
+    ASSERT_TRUE(source.produce(value, {}, 1));
+    source.run(std::chrono::seconds(11));
+  }
+  source.checkpoint();
+  offer(ShardMachine::kGroup);
+  ASSERT_TRUE(has_copied());
+  const auto segments_of = [](ShardMachine& node) { return node.checkpointed().value().partitions.at(1).log.segments; };
+  ASSERT_EQ(segments_of(source).size(), 3U);
+  EXPECT_EQ(segments_of(follower), segments_of(source));
+}
+
 struct EmptyReplica : CopierSources {
   void invite(LogIndex absent_at) {
     bool removed = false;
