@@ -91,6 +91,7 @@ class SoakSite(Site):
         super().__init__(**SETTINGS)
         self.released, self.disks, self.gateways, self.lines = released, disks, [], {}
         self.retention = [f"retention.ms={retention_s * 1000}", f"segment.ms={retention_s * 100}"]
+        self.compaction = [f"delete.retention.ms={retention_s * 1000}", f"max.compaction.lag.ms={retention_s * 100}"]
         self.archive_hour_ms = retention_s * 1000 // 50  # so that a day's points end within the run
 
     def start(self):
