@@ -6,6 +6,7 @@ import clients
 from broker import wait_until
 from console_api import ConsoleSetUp
 from nodes import NodesTest
+from peer_relay import PeerRelay
 
 PARTITIONS = 6
 
@@ -72,3 +73,24 @@ class ConsoleOfCluster(ConsoleSetUp, NodesTest):
         self.assertEqual(set(errors) - {"leadership_lost"}, {None}, "only an unknown outcome is left to the caller")
         stored = collections.Counter(self.ok("consume", "t").lines())
         self.assertEqual([nth for nth, error in enumerate(errors) if stored[str(nth)] > 1 or (not error and stored[str(nth)] != 1)], [])
+
+
+class LaggingNode(ConsoleSetUp, NodesTest):
+    SETTINGS = {"cluster.election_timeout_ms": "3000"}
+
+    def machine(self, **options):
+        return super().machine({"peer.advertise": self.relay.address_for(self.peer_address(len(self.brokers) + 1))}, **options)
+
+    def test_a_change_finds_a_group_that_another_node_has_just_created(self):
+        self.relay = PeerRelay(self)
+        self.machine()
+        self.topic("t")
+        last = self.grow()[-1]
+        api = self.api_of(last)
+        api.post("node/drain", node=3)
+        wait_until(lambda: self.status(self.node)["nodes"][2]["leads"] == 0, "no write waits for the node")
+        self.relay.distant = last
+        self.set_position("g", "t", 0)
+        api.post("group/mute", id="g")
+        self.relay.distant = None
+        self.assertTrue(self.ok("group", "describe", "g", "--output", "json").json()["muted"])

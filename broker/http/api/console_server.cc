@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "broker/api/new_topics.h"
 #include "broker/core/tables/tables.h"
 #include "broker/http/platform/browser_guard.h"
 #include "broker/http/platform/credentials.h"
@@ -14,7 +15,6 @@ constexpr std::string_view kApiPath = "/api/v1/", kPagesPath = "/ui/";
 struct ApiRoute {
   std::string_view method, name;
   void (*handler)(const ApiCallPtr&);
-  bool catches_up = false;  ///< the answer has names that another node may just have created
 };
 /// Names are arguments and no parts of a path, because browsers resolve `..` there.
 constexpr std::array kApiRoutes = {
@@ -22,45 +22,45 @@ constexpr std::array kApiRoutes = {
     ApiRoute{"GET", "nodes", get_nodes_of_cluster},
     ApiRoute{"GET", "history", get_history},
     ApiRoute{"GET", "changes", get_changes},
-    ApiRoute{"GET", "topics", get_topics, true},
-    ApiRoute{"GET", "topic", get_topic, true},
-    ApiRoute{"GET", "clients", get_clients, true},
-    ApiRoute{"GET", "records", get_records, true},
-    ApiRoute{"GET", "record", get_record, true},
-    ApiRoute{"GET", "groups", get_groups, true},
+    ApiRoute{"GET", "topics", get_topics},
+    ApiRoute{"GET", "topic", get_topic},
+    ApiRoute{"GET", "clients", get_clients},
+    ApiRoute{"GET", "records", get_records},
+    ApiRoute{"GET", "record", get_record},
+    ApiRoute{"GET", "groups", get_groups},
     ApiRoute{"GET", "group", get_group},
-    ApiRoute{"GET", "queues", get_queues, true},
+    ApiRoute{"GET", "queues", get_queues},
     ApiRoute{"GET", "queue", get_queue},
     ApiRoute{"GET", "backlog", get_backlog},
     ApiRoute{"GET", "jobs", get_jobs},
     ApiRoute{"GET", "job", get_job},
     ApiRoute{"GET", "transactions", get_transactions},
     ApiRoute{"GET", "transaction", get_transaction},
-    ApiRoute{"GET", "buckets", get_buckets, true},
-    ApiRoute{"GET", "objects", get_objects, true},
-    ApiRoute{"GET", "images", get_images, true},
-    ApiRoute{"GET", "services", get_service_list, true},
-    ApiRoute{"GET", "service", get_service, true},
+    ApiRoute{"GET", "buckets", get_buckets},
+    ApiRoute{"GET", "objects", get_objects},
+    ApiRoute{"GET", "images", get_images},
+    ApiRoute{"GET", "services", get_service_list},
+    ApiRoute{"GET", "service", get_service},
     ApiRoute{"GET", "subjects", get_subjects},
     ApiRoute{"GET", "connections", get_connections},
     ApiRoute{"GET", "schemas", get_schemas},
-    ApiRoute{"GET", "settings", get_settings, true},
-    ApiRoute{"GET", "sessions", get_sessions, true},
-    ApiRoute{"GET", "access", get_access, true},
+    ApiRoute{"GET", "settings", get_settings},
+    ApiRoute{"GET", "sessions", get_sessions},
+    ApiRoute{"GET", "access", get_access},
     ApiRoute{"GET", "me", get_me},
     ApiRoute{"POST", "login", post_login},
     ApiRoute{"POST", "topics/create", post_topic_create},
-    ApiRoute{"POST", "topic/settings", post_topic_settings, true},
-    ApiRoute{"POST", "topic/trim", post_topic_trim, true},
-    ApiRoute{"POST", "topic/schema", post_topic_schema, true},
-    ApiRoute{"POST", "topic/delete", post_topic_delete, true},
-    ApiRoute{"POST", "records/send", post_records_send, true},
-    ApiRoute{"POST", "records/copy", post_records_copy, true},
+    ApiRoute{"POST", "topic/settings", post_topic_settings},
+    ApiRoute{"POST", "topic/trim", post_topic_trim},
+    ApiRoute{"POST", "topic/schema", post_topic_schema},
+    ApiRoute{"POST", "topic/delete", post_topic_delete},
+    ApiRoute{"POST", "records/send", post_records_send},
+    ApiRoute{"POST", "records/copy", post_records_copy},
     ApiRoute{"POST", "group/reset", post_group_reset},
     ApiRoute{"POST", "group/delete", post_group_delete},
     ApiRoute{"POST", "group/mute", post_group_mute},
     ApiRoute{"POST", "group/remove-member", post_group_remove_member},
-    ApiRoute{"POST", "queue/pause", post_queue_pause, true},
+    ApiRoute{"POST", "queue/pause", post_queue_pause},
     ApiRoute{"POST", "queue/redrive", post_queue_redrive},
     ApiRoute{"POST", "queue/purge", post_queue_purge},
     ApiRoute{"POST", "transaction/abort", post_transaction_abort},
@@ -73,14 +73,14 @@ constexpr std::array kApiRoutes = {
     ApiRoute{"POST", "settings/rollback", post_settings_rollback},
 };
 
-/// Calls the handler when this node has all acknowledged changes. The console must also work without a leader, so the
-/// wait is short.
+/// Calls the handler when this node has all acknowledged changes, because another node may just have created what the
+/// call names. A read waits only briefly, because the console must also show a cluster that is losing its leader.
 void handle_when_caught_up(const ApiRoute& route, const ApiCallPtr& call, std::weak_ptr<const void> alive) {
   constexpr Millis kMostCatchUp{500};
   const auto handle = [&route, alive = std::move(alive), waiting = std::make_shared<ApiCallPtr>(call)] {
     if (const ApiCallPtr due = std::exchange(*waiting, nullptr); due && !alive.expired()) route.handler(due);
   };
-  call->clock.call_after(kMostCatchUp, [handle] { handle(); });
+  if (route.method == "GET") call->clock.call_after(kMostCatchUp, [handle] { handle(); });
   call->views.catch_up([handle](const Result<void>&) { handle(); });
 }
 
@@ -128,7 +128,7 @@ void ConsoleServer::call_api(const HttpRequest& request, std::string_view name, 
     const auto call =
         std::make_shared<ApiCall>(request, std::move(*caller), broker_, console_, views_, clock_, std::move(done));
     call->is_of_page = is_of_browser(request);
-    const bool waits = route->catches_up && views_.may_lag() && views_.has_leader();
+    const bool waits = can_catch_up(broker_.cluster(nullptr), broker_.self());
     return waits ? handle_when_caught_up(*route, call, alive_) : route->handler(call);
   }
   const LoginRefusal& refusal = caller.error();

@@ -1,12 +1,15 @@
-"""Stands between the nodes of a cluster, and cuts one of them off without closing its connections."""
+"""Stands between the nodes of a cluster, and cuts one of them off without closing its connections, or delays what it hears."""
 import contextlib
 import functools
 import pathlib
 import select
 import socket
 import threading
+import time
 
 from broker import open_files
+
+LATENCY_S = 0.3
 
 
 def is_of_process(port, pid):
@@ -20,6 +23,7 @@ class PeerRelay:
     def __init__(self, test):
         self.test = test
         self.isolated = None  # a Broker
+        self.distant = None  # a Broker that gets everything LATENCY_S late
 
     def address_for(self, target):
         """Returns an address that leads to the peer address `target`."""
@@ -37,7 +41,7 @@ class PeerRelay:
     def _relay(self, near, source, target):
         host, port = target.split(":")
         with contextlib.suppress(OSError), near, socket.create_connection((host, int(port))) as far:
-            # Reading /proc is slow on a busy machine, and a node dials again after a second. So it is read only during a cut.
+            # Reading /proc is slow on a busy machine, and a node dials again after a second. So it is read only during a fault.
             @functools.cache
             def is_an_end(node):
                 return node.settings["peer.listen"] == target or node.running and is_of_process(source[1], node.process.pid)
@@ -49,6 +53,8 @@ class PeerRelay:
                 data = side.recv(65536)
                 if not data:
                     return
-                isolated = self.isolated
+                isolated, distant = self.isolated, self.distant
+                if distant is not None and is_an_end(distant) and (side is near) == (distant.settings["peer.listen"] == target):
+                    time.sleep(LATENCY_S)
                 if isolated is None or not is_an_end(isolated):
                     (far if side is near else near).sendall(data)
