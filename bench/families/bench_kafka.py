@@ -6,8 +6,11 @@ servers get the same load in turn, and may use all cores.
 # mypy: disallow-untyped-defs
 import argparse
 import base64
+import contextlib
+import itertools
 import os
 import pathlib
+import random
 import re
 import shutil
 import socket
@@ -71,11 +74,13 @@ def class_path(artifact: str = "kafka_2.13") -> str:
 
 
 def free_ports(count: int) -> list[int]:
-    sockets = [socket.create_server(("127.0.0.1", 0)) for _ in range(count)]
-    ports = [one.getsockname()[1] for one in sockets]
-    for one in sockets:
-        one.close()
-    return ports
+    """Ports below the kernel's own range, because a new connection could take one of those before the server listens."""
+    def is_free(port: int) -> bool:
+        with contextlib.suppress(OSError), socket.create_server(("127.0.0.1", port)):
+            return True
+        return False
+
+    return list(itertools.islice(filter(is_free, random.sample(range(20_000, 32_768), 1_000)), count))
 
 
 def new_cluster_id() -> str:

@@ -57,6 +57,6 @@ def serving() -> Iterator[int]:
                      "SERVER_ADDITIONAL_ERL_ARGS": "-noinput -kernel inet_dist_use_interface {127,0,0,1}"}
         script = home() / "sbin" / "rabbitmq-server"
         start(mapper, "epmd", "-address", "127.0.0.1", "-port", mapper)
-        start(port, "env", f"HOME={directory}", f"ERL_EPMD_PORT={mapper}", "ERL_EPMD_ADDRESS=127.0.0.1",
+        start(port, "env", f"HOME={directory}", f"ERL_EPMD_PORT={mapper}", "ERL_EPMD_ADDRESS=127.0.0.1", "ERL_CRASH_DUMP_SECONDS=0",
               *(f"RABBITMQ_{name}={value}" for name, value in variables.items()), script)
         yield port
