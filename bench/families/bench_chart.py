@@ -1,6 +1,8 @@
 """Draws the chart of docs/reference/performance.md: each rate as a multiple of another product's rate in the same rounds."""
 # mypy: disallow-untyped-defs
+import json
 import math
+import pathlib
 from xml.sax.saxutils import escape
 
 from bench_figures import Figure
@@ -9,6 +11,10 @@ from bench_figures import Figure
 PRODUCTS = {"Kafka", "nats-server", "JetStream", "RabbitMQ", "etcd", "nginx", "Envoy", "Traefik", "nchan", "docker-registry", "rclone"}
 WIDTH, LABELS, RIGHT, TOP, ROW = 960, 520, 60, 64, 22  # pixels
 AHEAD, BEHIND, INK = "#2f7d5b", "#b4452f", "#222"
+
+
+def in_words(machine: dict) -> str:
+    return "{cores} cores of {cpu}, {memory_gib:g} GiB, kernel {kernel}, {file_system}.".format(**machine)
 
 
 def label_of(figure: Figure) -> str:
@@ -46,3 +52,19 @@ def draw(figures: list[Figure], machine: str) -> str:
                   text(WIDTH - 12, middle + 4, f"{one.held:.2f}", "end")]
     return "\n".join([f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{bottom + 28}" font-family="sans-serif" font-size="12">',
                       '<rect width="100%" height="100%" fill="#fff"/>', *parts, "</svg>\n"])
+
+
+def draw_saved(files: list[pathlib.Path]) -> str:
+    """Draws the results that `--json` has saved. Raises ValueError for a file that is unreadable, or of another machine."""
+    figures: list[Figure] = []
+    machines: set[str] = set()
+    for file in files:
+        try:
+            saved = json.loads(file.read_text())
+            machines.add(in_words(saved["machine"]))
+            figures += [Figure.from_json(one) for family in saved["families"] for one in family["figures"]]
+        except (OSError, ValueError, KeyError, TypeError) as error:
+            raise ValueError(f"{file} has no results of `./dev bench --json`: {error!r}") from None
+        if len(machines) > 1:
+            raise ValueError(f"{file} comes from another machine than {files[0]}; draw one chart for each")
+    return draw(figures, machines.pop())

@@ -60,6 +60,10 @@ class Figure:
         return dataclasses.asdict(self) | {"peer_value": self.peer_value, "value": self.value, "held": self.held,
                                            "verdict": self.verdict}
 
+    @classmethod
+    def from_json(cls, saved: dict) -> "Figure":
+        return cls(**{field.name: saved[field.name] for field in dataclasses.fields(cls)})
+
 
 @dataclasses.dataclass
 class Table:
