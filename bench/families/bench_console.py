@@ -166,7 +166,7 @@ def in_browser(broker: process.Broker, page: Any, note: Note) -> None:
         program.wait()
     name = time.monotonic_ns()
     with NativeClient(broker.native_port) as client:
-        page.open(address + "records?topic=t7", "Live")
+        page.open(address + "records?topic=t7", "Following")
         for nth in range(5):
             client.publish("t7", wire.record_batch([f"{name}.{nth}".encode()]))
             note("job 5: a record is visible", "s", 1, page.sees(f"{name}.{nth}"))
