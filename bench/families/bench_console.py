@@ -25,7 +25,7 @@ from native_client import NativeClient
 TOPICS, GROUPS, SEARCHED_MB, POLLS, POLL_S = 10_000, 1_000, 1_000, 3, 2
 SETTINGS = load.DEFAULTS | {"http.listen": "127.0.0.1:0"}
 # The calls that a page repeats.
-PAGES = {"overview": ["status"], "topics": ["topics?sort=size"], "topic": ["topic?name=t7&tab=activity", "clients?topic=t7"],
+PAGES = {"overview": ["status"], "topics": ["topics?sort=size"], "topic": ["topic?name=t7", "clients?topic=t7"],
          "groups": ["groups?sort=lag"], "group": ["group?id=g7"]}
 PACED = {"records": 1, "in_flight": 64, "per_s": 1000, "seconds": 3}
 Note = Callable[..., None]
