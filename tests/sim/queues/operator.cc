@@ -28,7 +28,10 @@ std::vector<TopicSettingChange> Operator::any_settings() {
   const std::int64_t step_ms = scene_.up_to(scene_.pace).count();
   set("backoff", random.one_in(4) ? "none" : fmt::format("{}ms,{}ms", step_ms, 3 * step_ms));
   set("attempts", random.below(5));
-  random.below(5) < 2 ? set("per_key", random.one_in(4) ? 2 : 1) : set("keep", random.one_in(2));
+  if (scene_.favours_compaction)
+    set("keep", false);
+  else
+    random.below(5) < 2 ? set("per_key", random.one_in(4) ? 2 : 1) : set("keep", random.one_in(2));
   if (random.one_in(3)) set("running", 2 + random.below(8));
   if (random.one_in(4)) set("isolation", "read_uncommitted");
   if (random.one_in(4)) set("timeout", fmt::format("{}ms", scene_.options.lease.count() + step_ms));

@@ -13,7 +13,7 @@ Address publishers_coordinator() { return {kTransactionsTopic, coordinator_parti
 
 std::vector<RecordHeader> any_delay(Scene& scene) {
   Random& random = scene.random;
-  if (!random.one_in(3)) return {};
+  if (scene.favours_compaction || !random.one_in(3)) return {};
   if (random.one_in(12)) return {{std::string(kDueHeader), random.one_in(2) ? "soon" : "17e11"}};
   const Millis delay = random.one_in(5) ? std::chrono::hours(24) : scene.up_to(6 * scene.pace) - Millis(20);
   return {{"trace", "7"}, {std::string(kDueHeader), std::to_string((scene.true_time() + delay).count())}};

@@ -41,6 +41,9 @@ class Scene final : public Stage {
   std::vector<PartitionNumber> partitions_of(const Queue& queue) const;
   Millis up_to(Nanos most) { return Millis(random.below(1 + static_cast<std::uint64_t>(most / Millis(1)))); }
 
+  /// Compaction waits for a queue with `keep` and for a delayed job, so it seldom takes jobs by chance.
+  /// In such a scene, all topics are compacted, and there is neither of these.
+  const bool favours_compaction = random.one_in(6);
   QueueOptions options;
   std::size_t partitions = kAdded;  ///< that clients know
   std::array<PartitionId, kAddresses.size()> ids;

@@ -92,7 +92,7 @@ void QueueWorkload::tune(Settings& settings, Nanos clocks_agree_for) {
 void QueueWorkload::create_topic(PartitionNumber partition, const Step& then) {
   Random& random = scene_.random;
   TrueLog& log = scene_.logs[partition];
-  log = {.compacted = random.one_in(4), .limits_bytes = random.one_in(6)};
+  log = {.compacted = scene_.favours_compaction || random.one_in(4), .limits_bytes = random.one_in(6)};
   if (random.one_in(2)) log.retention = Millis(10) + scene_.up_to(4 * scene_.pace);
   const decltype(CreateTopicRequest::settings) settings{
       {"retention.ms", std::to_string(log.retention.value_or(Millis(-1)).count())},
