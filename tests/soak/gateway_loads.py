@@ -161,7 +161,8 @@ class Images(GatewayLoad):
         self.newest = image
         if number % 10 == 0:
             self.call("image", "prune", "soak/app", "--keep", 5, "--yes", user="operator")
-            self.call("image", "collect", "--now", user="operator")
+            # Without --idle, an upload that a fault has interrupted would protect the repository's garbage for an hour.
+            self.call("image", "collect", "--now", "--idle", "1m", user="operator")
         return self.pull()
 
     def check_restored(self):

@@ -2,8 +2,10 @@
 
 Each node has a network of its own (cluster_site.py) and a small file system, so that a test can fill it.
 """
+import collections
 import contextlib
 import http.client
+import json
 import os
 import pathlib
 import re
@@ -184,6 +186,10 @@ class SoakSite(Site):
         for node in self.nodes:
             node.start()
         self.join()
+
+    def topic_sizes(self):
+        topics = json.loads(self.must("topic", "list", "-o", "json", user="operator"))
+        return collections.Counter({topic["name"]: topic["bytes"] for topic in topics})
 
     def resources(self):
         sample = {}
