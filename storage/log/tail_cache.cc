@@ -9,6 +9,8 @@ namespace sluice::storage {
 namespace {
 
 constexpr std::size_t kLeastUse = 8;  // an eighth of the buffer
+/// Without this limit, a log with a few small batches a second would need hours to fill its cache, and look like a leak.
+constexpr std::int64_t kMostAgeMs = 60'000;
 
 }  // namespace
 
@@ -36,7 +38,9 @@ void TailCache::mark_spilled(std::size_t count, std::size_t keep_bytes) {
     spilled_charge_ += (*batches_)[i].charge;
   }
   spilled_ += count;
-  drop_front(hardly_used(first, spilled_));
+  std::size_t old = 0;
+  while (old < first && batches_->back().group_ms - (*batches_)[old].group_ms > kMostAgeMs) ++old;
+  drop_front(std::max(old, hardly_used(first, spilled_)));
   while (spilled_ > 0 && spilled_charge_ > keep_bytes) {  // a buffer is freed only when all of its slices are dropped
     std::size_t run = 1;
     while (run < spilled_ && (*batches_)[run].bytes.owner() == batches_->front().bytes.owner()) ++run;

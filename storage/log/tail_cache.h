@@ -42,7 +42,7 @@ class TailCache {
   /// The batch that contains `offset`, or size() if it is not in the cache.
   std::size_t find(Offset offset) const;
 
-  /// Marks the next `count` batches as spilled. At most `keep_bytes` of spilled batches stay.
+  /// Marks the next `count` batches as spilled. Spilled batches stay up to `keep_bytes`, and for a minute of group time.
   void mark_spilled(std::size_t count, std::size_t keep_bytes);
   void drop_spilled() { drop_front(spilled_); }
   /// Drops the spilled batches that lie wholly below `start`.

@@ -208,5 +208,21 @@ TEST(TailCache, KeepsAtMostWhatItMay) {
   EXPECT_EQ(tail.charge(), 0U);
 }
 
+TEST(TailCache, ASlowLogKeepsOnlyItsLastMinute) {
+  TailCache tail;
+  const auto push = [&](std::int64_t second) {
+    TailBatch batch = batch_at(second / 10, SharedBytes::take(std::vector<std::byte>(100)));
+    batch.group_ms = second * 1000;
+    tail.push(std::move(batch));
+  };
+  for (std::int64_t second = 0; second < 100; second += 10) push(second);
+  tail.mark_spilled(10, 100'000);
+  EXPECT_EQ(tail.size(), 10U) << "readers may not have had the batches of this spill yet";
+  push(100);
+  tail.mark_spilled(1, 100'000);
+  EXPECT_EQ(tail[0].group_ms, 40'000);
+  EXPECT_EQ(tail.charge(), 700U);
+}
+
 }  // namespace
 }  // namespace sluice::storage
