@@ -33,6 +33,7 @@ namespace {
 constexpr std::uint64_t kLeastHttpConnections = 24;
 constexpr std::size_t kLeastProbes = 8;
 constexpr Nanos kHttpDrainLimit = std::chrono::seconds(5);
+constexpr Nanos kFreePagesEvery = std::chrono::seconds(30);
 
 /// The number of cores that this process can keep busy. It may
 /// be pinned to a few, and its container may limit CPU time.
@@ -65,6 +66,16 @@ Result<std::unique_ptr<storage::Disk>> open_disk(const std::string& engine, cons
 /// An allocator returns freed memory to the system while it allocates. An idle process does not allocate.
 void give_back_memory() {
   if (mi_collect != nullptr) mi_collect(true);
+}
+
+/// For each size of block that a thread has ever needed, the allocator keeps an empty page of up to 512 KiB.
+/// These would pile up on a shard that is never idle.
+void keep_freeing_empty_pages(Clock& loop) {
+  if (mi_collect == nullptr) return;
+  loop.call_after(kFreePagesEvery, [&loop] {
+    mi_collect(false);
+    keep_freeing_empty_pages(loop);
+  });
 }
 
 }  // namespace
@@ -213,6 +224,7 @@ Result<void> Node::open_threads(bool new_directory) {
         UnitSeams{*thread.disk, thread.loop, thread.random, producers, [&loop = thread.loop] { loop.wake(); },
                   exit_at_once, give_back_memory, [&loop = thread.loop] { return loop.stats(); }, connections,
                   unspilled, certificates_, access_, membership_.chores_for(thread), written});
+    keep_freeing_empty_pages(thread.loop);
     if (archive_)
       thread.unit->connect_archive(
           {archive_->workers_for(thread.loop), std::bind_front(read_keys, settings_.data_dir)});
