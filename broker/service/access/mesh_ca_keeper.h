@@ -6,6 +6,7 @@
 #pragma once
 
 #include "broker/api/mesh_api.h"
+#include "broker/core/commands.h"
 #include "broker/service/access/node_access.h"
 #include "broker/service/service_context.h"
 
