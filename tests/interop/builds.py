@@ -15,6 +15,8 @@ HERE = pathlib.Path(__file__).resolve().parent
 BUILD = HERE.parent.parent / "build" / "interop"
 BUILD_LIMIT_S = 1800
 LIGHT_JVM = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData"]
+# Each of these tools has one cache for all its runs, and a run fails if another one rewrites a file that it uses.
+MAVEN_CACHE, CONDA_CACHE = threading.Lock(), threading.Lock()
 
 
 class Missing(Exception):
@@ -52,8 +54,9 @@ def maven_folder(name, manifest, *flags):
     """A folder with the libraries of the pom.xml in the folder `manifest`."""
     folder = BUILD / "java" / name
     if not folder.exists():
-        prepare([tool("mvn", "Maven"), "-q", "-B", *flags, "dependency:copy-dependencies", f"-DoutputDirectory={folder}.part"], cwd=manifest,
-                env=os.environ | {"MAVEN_OPTS": f"{os.environ.get('MAVEN_OPTS', '')} -XX:TieredStopAtLevel=1"})
+        with MAVEN_CACHE:
+            prepare([tool("mvn", "Maven"), "-q", "-B", *flags, "dependency:copy-dependencies", f"-DoutputDirectory={folder}.part"], cwd=manifest,
+                    env=os.environ | {"MAVEN_OPTS": f"{os.environ.get('MAVEN_OPTS', '')} -XX:TieredStopAtLevel=1"})
         folder.with_name(folder.name + ".part").rename(folder)
     return folder
 
@@ -133,7 +136,11 @@ def unpacked(*packages):
 
 @once
 def conda_folder(name, version):
+    """A folder with a package of conda-forge. Its record is written last, so a folder without it is left from a run that failed."""
     folder = BUILD / f"{name}-{version}"
-    if not folder.exists():
-        prepare([tool("micromamba", f"micromamba, for {name} {version}"), "create", "-y", "-q", "-p", folder, "-c", "conda-forge", f"{name}={version}"])
+    if not any(folder.glob(f"conda-meta/{name}-[0-9]*.json")):
+        micromamba = tool("micromamba", f"micromamba, for {name} {version}")
+        shutil.rmtree(folder, ignore_errors=True)
+        with CONDA_CACHE:
+            prepare([micromamba, "create", "-y", "-q", "-p", folder, "-c", "conda-forge", f"{name}={version}"])
     return folder
