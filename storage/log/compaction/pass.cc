@@ -90,15 +90,20 @@ void CompactionPass::plan_rewrites() {
     const SegmentState& segment = state.segments[i];
     const Offset next = i + 1 < state.segments.size() ? state.segments[i + 1].base : state.end_offset;
     // A segment with a dirty rest stays alone, because its times say when the next pass is due.
-    const bool merges =
-        !ranges_.empty() && next <= outcome().scanned_to &&
-        ranges_.back().sum.size_bytes + segment.size_bytes <= most_bytes &&
-        std::max(segment.opened_ms, segment.max_timestamp_ms) - ranges_.back().sum.opened_ms <= plan_.merge_within_ms;
-    if (!merges) {
+    const bool fits = !ranges_.empty() && next <= outcome().scanned_to &&
+                      ranges_.back().sum.size_bytes + segment.size_bytes <= most_bytes;
+    // A merge delays the retention of the older records, but fillers have none.
+    const bool follows_fillers = fits && ranges_.back().sum.size_bytes == ranges_.back().count * kBatchHeaderSize;
+    const std::int64_t latest_ms = std::max(segment.opened_ms, segment.max_timestamp_ms);
+    if (!fits || (!follows_fillers && latest_ms - ranges_.back().sum.opened_ms > plan_.merge_within_ms)) {
       ranges_.push_back({segment, next});
       continue;
     }
     SegmentRange& range = ranges_.back();
+    if (follows_fillers) {
+      range.sum.opened_ms = segment.opened_ms;
+      range.sum.max_timestamp_ms = segment.max_timestamp_ms;
+    }
     range.sum.size_bytes += segment.size_bytes;
     range.sum.max_timestamp_ms = std::max(range.sum.max_timestamp_ms, segment.max_timestamp_ms);
     range.next = next;

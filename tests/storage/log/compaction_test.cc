@@ -1,4 +1,5 @@
 // The rules of one pass, and the aborts that a committed read lists.
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "protocol/base/crc32c.h"
@@ -165,6 +166,25 @@ TEST(Compaction, FillersHaveALimitAndTheNotesToo) {
   EXPECT_EQ(m.rows().size(), 2U);
   EXPECT_EQ(m.log->compaction().notes.size(), CompactionPass::kMostNotes);
   EXPECT_EQ(m.log->compaction().notes.back().end, m.log->compaction().clean_end);
+}
+
+TEST(Compaction, SegmentsWithoutRecordsDoNotPileUpUntilTheirRetentionEnds) {
+  KeyedLog m;
+  m.plan.merge_within_ms = -1;  // any two segments are too far apart in time
+  for (const char* key : {"a", "b"}) {
+    m.put({{key, "1"}});
+    ASSERT_TRUE(m.compact());
+  }
+  for (int round = 0; round < 20; ++round) {
+    m.put({{"c", "2"}});
+    ASSERT_TRUE(m.compact());
+  }
+  ASSERT_TRUE(m.compact());
+  EXPECT_EQ(m.shown(), "0:a=1 1:b=1 21:c=2");
+  std::string segments;
+  for (const LogState state = m.log->spilled_state(); const SegmentState& one : state.segments)
+    segments += fmt::format("{} until {}; ", one.base.value, one.max_timestamp_ms);
+  EXPECT_EQ(segments, "0 until 0; 1 until 1; 2 until 21; ");
 }
 
 TEST(Compaction, AStartKeepsTheGenerationOfItsCheckpoint) {
