@@ -307,7 +307,7 @@ void QueueGroups::Group::look_again(std::uint32_t handle) {
 
 void QueueGroups::Group::seek(std::uint32_t handle) {
   const auto found = partitions_.find(handle);
-  if (found == partitions_.end() || !subscription_) return;
+  if (found == partitions_.end() || !subscription_ || superseded_) return;
   Partition& partition = found->second;
   partition.look_due = false;
   partition.reads = partition.first();
@@ -432,12 +432,14 @@ void QueueGroups::Group::gone(std::uint32_t handle, const Error& why) {
     superseded_ = true;
     for (const auto& [each, partition] : partitions_) changed(each);
   }
+  if (open_ && open_->handle == handle) close_open_batch();
+  // The partition stays, because the next leader needs a note with the last claims. Some may still be on their way.
+  if (superseded_) return tell([handle, why](SubscriptionSink& sink) { sink.gone(handle, why); });
   if (const auto found = partitions_.find(handle); found != partitions_.end()) {
     const SubscribedPartition& about = found->second.about;
     handles_.erase({about.topic_id, about.partition});
     partitions_.erase(found);
   }
-  if (open_ && open_->handle == handle) close_open_batch();
   for (auto& [key, member] : members_) {
     const auto of = member.unclaimed.find(handle);
     if (of == member.unclaimed.end()) continue;
