@@ -96,7 +96,7 @@ struct Partition {
   Offset doomed_below{0};           ///< at the leader: retention moves the start here when the queues have read so far
   Offset trims_below{0};            ///< at the leader: a trim to this offset waits for followers with full disks
   Offset uncut_start{0};            ///< SegmentSwap has failed to cut the first segment at this start
-  std::int64_t start_moved_ms = 0;  ///< the time of the entry that moved the start last; 0: a checkpoint has hidden it
+  std::int64_t start_moved_ms = 0;  ///< the time of the entry that moved the start last, or of a later checkpoint
   Term created_in{0};               ///< 0: it comes from a checkpoint
 };
 

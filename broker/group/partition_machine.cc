@@ -195,6 +195,7 @@ Result<void> PartitionMachine::restore(const Checkpoint& checkpoint) {
     if (state->settings().compacts()) group_.compacted.insert(from.id);
     auto partition = std::make_unique<Partition>(std::move(*state), std::move(log));
     if (const Partition* made = group_.find(from.id)) partition->table_feed = made->table_feed;
+    partition->start_moved_ms = checkpoint.group_time_ms;
     if (keeps_latest_records(from.id.topic)) partition->latest = std::make_shared<LatestRecords>();
     group_.partitions[from.id] = std::move(partition);
     group_.shares->changed(from.id);

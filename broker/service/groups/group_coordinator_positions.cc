@@ -196,9 +196,8 @@ void GroupCoordinator::load_recent_commits() {
     const std::string name(of->group);
     if (auto advance = advance_of(of->topic, of->partition, offset->unchecked_from, offset->offset);
         advance && is_current(of->topic, *offset)) {
-      const Group* const group = find(name);
       advance->committed_ms = offset->committed_ms;
-      losses_->resume(name, group != nullptr && group->member_count() > 0, *advance);
+      losses_->resume(name, *advance);
     }
     std::int64_t& time_ms = latest[name];
     time_ms = std::max(time_ms, std::min(offset->committed_ms, now_ms));

@@ -37,10 +37,10 @@ void GroupLosses::check(const std::string& group, bool by_member, std::vector<Ad
   ask(std::move(asked), false);
 }
 
-void GroupLosses::resume(const std::string& group, bool by_member, Advance advance) {
+void GroupLosses::resume(const std::string& group, Advance advance) {
   if (const auto known = groups_.find(group); known != groups_.end() && known->second.latest_ms >= advance.committed_ms)
     return;
-  if (!by_member) advance.to = advance.to.plus(-1);
+  advance.to = advance.to.plus(-1);  // the record does not tell whether a tool has made the commit, as in check()
   postpone(group, advance);
 }
 

@@ -39,7 +39,7 @@ class GroupLosses : public std::enable_shared_from_this<GroupLosses> {
   /// Call it before the commit is written, because some programs trim their topics right after a commit.
   void check(const std::string& group, bool by_member, std::vector<Advance> advances);
   /// Repeats the check of a recent commit at an earlier coordinator, unless that has counted a loss since. Call it after restore().
-  void resume(const std::string& group, bool by_member, Advance advance);
+  void resume(const std::string& group, Advance advance);
   /// Where the postponed checks of a position begin.
   std::optional<Offset> unchecked_from(const std::string& group, const PartitionId& partition) const;
   /// The caller deletes the record.

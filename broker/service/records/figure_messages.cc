@@ -98,7 +98,7 @@ Result<std::vector<LogFigures>> decode_logs_answer(std::string_view bytes, std::
                     .told_by = sender,
                     .has_gaps = told.has_gaps(),
                     .aborted_before_start = told.aborted_before_start(),
-                    .start_moved_ms = told.start_moved_ms()});
+                    .start_moved_ms = told.has_start_moved_ms() ? told.start_moved_ms() : INT64_MAX});
     if (const pb::LogsAnswer::Transaction& oldest = told.oldest(); told.has_oldest())
       logs.back().oldest = OpenTransaction{{ProducerId(oldest.producer()), static_cast<std::int16_t>(oldest.epoch())},
                                            Offset(oldest.first_offset()),

@@ -34,7 +34,7 @@ struct LogFigures {
   bool outdated = false;                  ///< the replica is not in sync, and no leader can be asked
   bool has_gaps = false;                  ///< some offsets may have no readable record
   std::int64_t aborted_before_start = 0;  ///< as in PartitionState
-  std::int64_t start_moved_ms = 0;        ///< as in Partition; a node of release 0.3.0 tells 0
+  std::int64_t start_moved_ms = 0;        ///< as in Partition; INT64_MAX from a node of release 0.3.0
 };
 
 struct LogFigureOptions {

@@ -38,6 +38,7 @@ class CoordinatorMachine {
   SteadyTime now() const { return machine_.scheduler.now(); }
   void run(Millis time) { machine_.run(time); }
   void apply(Command command) { CHECK(machine_.command(std::move(command))); }
+  void checkpoint() { machine_.checkpoint(); }
   /// Each later write of the journal takes this much longer.
   void stall(Millis time) { machine_.store.stall("journal", time); }
   /// Moves the wall clock. The group's own time follows with the next record.

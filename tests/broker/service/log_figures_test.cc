@@ -7,6 +7,7 @@
 #include "broker/service/cluster/peers.h"
 #include "broker/service/questions.pb.h"
 #include "broker/service/records/figure_messages.h"
+#include "broker/service/records/log_figures.pb.h"
 #include "broker/service/records/own_figures.h"
 #include "tests/broker/service/coordinator_machine.h"
 
@@ -36,7 +37,7 @@ class LogFiguresTest : public ::testing::Test, private Peers {
   }
   std::vector<LogFigures> figures(const std::vector<WantedLog>& logs) {
     return machine.answer_to<std::vector<LogFigures>>(
-        [&](auto done) { ask_log_figures(context, logs, {.limit = Millis(1'000)}, std::move(done)); });
+        [&](auto done) { ask_log_figures(machine.context(), logs, {.limit = Millis(1'000)}, std::move(done)); });
   }
   std::string ends(const std::vector<WantedLog>& logs) {
     std::string all;
@@ -149,6 +150,21 @@ TEST_F(LogFiguresTest, AReplicaTellsWhenItsStartMoved) {
   const std::int64_t before_ms = context.cluster_time().count();
   machine.apply(AdvanceStartCommand{log.id, Offset(1)});
   EXPECT_GE(figures({log}).at(0).start_moved_ms, before_ms);
+  machine.checkpoint();
+  machine.crash();
+  EXPECT_GE(figures({log}).at(0).start_moved_ms, before_ms) << "an earlier time makes a loss of committed records";
+}
+
+TEST(LogsAnswer, ANodeThatDoesNotTellWhenItsStartMovedMayHaveMovedItJustNow) {
+  const auto moved_ms = [](const std::string& body) {
+    return decode_logs_answer(body, 1, NodeId(2)).value().at(0).start_moved_ms;
+  };
+  pb::LogsAnswer of_release_3;
+  of_release_3.add_logs();
+  EXPECT_EQ(moved_ms(of_release_3.SerializeAsString()), INT64_MAX);
+  EXPECT_EQ(
+      moved_ms(encode_logs_answer(std::vector{LogFigures{std::nullopt, Offset(0), Offset(0), Offset(0), Offset(0)}})),
+      0);
 }
 
 TEST_F(LogFiguresTest, AHandOverIsBridged) {
