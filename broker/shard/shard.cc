@@ -338,7 +338,7 @@ void Shard::housekeep() {
     context_.memory->trim();
   }
   memory_freed_ &= all_quiet;
-  context_.files->close_unused(now);
+  context_.files->close_unused();
   check_journal_write(now);
   const bool clock_trusted = trusts_clock();
   if (!draining_) compactor_->look(clock_trusted);

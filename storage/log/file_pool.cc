@@ -202,9 +202,7 @@ void FilePool::let_go() {
   }
 }
 
-void FilePool::close_unused(SteadyTime now) {
-  if (now < next_closing_) return;
-  next_closing_ = now + std::chrono::seconds(30);
+void FilePool::close_unused() {
   for (auto entry = open_.begin(); entry != open_.end();) {
     const auto here = entry++;
     if (!std::exchange(here->used, false) && here->leases == 0 && !here->unsynced) close(here);

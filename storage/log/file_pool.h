@@ -1,5 +1,5 @@
 // The open files of a shard's logs. A lease pins one file while an operation uses it. Files without
-// a lease stay open until they have long been unused, or the limit is reached; then the least recently used one is closed.
+// a lease stay open until they have been unused for a second, or the limit is reached; then the least recently used one is closed.
 //
 // Invariants: at most `max_open_files` files are open, and a leased file is never closed. If all are leased, the
 // next caller waits its turn. So an operation holds at most one lease at a time, and never waits while it holds one.
@@ -23,7 +23,6 @@
 #include <utility>
 #include <vector>
 
-#include "protocol/base/clock.h"
 #include "protocol/base/error.h"
 #include "protocol/base/unique_function.h"
 #include "storage/io/memory_warmer.h"
@@ -108,8 +107,8 @@ class FilePool : public std::enable_shared_from_this<FilePool> {
   /// For an idle shard: frees the memory kept for reuse, and
   /// closes files that can be opened again, synced ones included.
   void let_go();
-  /// Call this often. It closes the files that had no lease for 30 to 60 seconds, which a busy shard would keep for ever.
-  void close_unused(SteadyTime now);
+  /// Call this once a second. It closes the files that had no lease since the last call, because opening one is cheap.
+  void close_unused();
 
  private:
   static constexpr std::size_t kIdleStaging = 8;
@@ -148,7 +147,6 @@ class FilePool : public std::enable_shared_from_this<FilePool> {
   std::size_t max_open_files_;
   std::size_t unsynced_ = 0;
   bool direct_refused_ = false;
-  SteadyTime next_closing_{0};
   std::list<Entry> open_;                              ///< most recently used first
   std::map<Key, std::list<Entry>::iterator> by_path_;  ///< without the forgotten ones
   std::deque<Waiter> waiters_;

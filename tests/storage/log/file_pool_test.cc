@@ -46,19 +46,18 @@ TEST(FilePool, WhoFindsAllLeasedWaits) {
   p.leases.clear();
 }
 
-TEST(FilePool, ClosesWhatHasLongBeenUnused) {
-  using std::chrono::seconds;
+TEST(FilePool, ClosesWhatWasUnusedForARound) {
   Pool p;
   p.acquire("old");
   p.end_first();
-  for (const int second : {0, 29, 30, 60}) {
+  for (const int round : {0, 1, 2}) {
     p.acquire("busy");
     p.end_first();
-    p.pool->close_unused(SteadyTime(seconds(second)));
-    EXPECT_EQ(p.pool->open_files(), second < 30 ? 2U : 1U) << second;
+    p.pool->close_unused();
+    EXPECT_EQ(p.pool->open_files(), round == 0 ? 2U : 1U) << round;
   }
   p.acquire("busy");
-  for (const int second : {90, 120}) p.pool->close_unused(SteadyTime(seconds(second)));
+  for (int round = 0; round < 2; ++round) p.pool->close_unused();
   EXPECT_TRUE(p.pool->is_open("busy", FilePool::Access::buffered)) << "it has a lease";
   p.leases.clear();
 }
