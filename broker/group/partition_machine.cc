@@ -29,7 +29,8 @@ Result<void> PartitionMachine::apply_append(const AppendCommand& append, const S
   if (!applied) return applied;
   if (partition->latest)
     if (auto kept = partition->latest->apply(append.batch); !kept) return kept;
-  partition->log->append(payload.slice(append.batch_offset, append.batch.size()), time_ms);
+  SharedBytes batch = payload.slice(append.batch_offset, append.batch.size());
+  partition->log->append(group_.context.trickle.for_log(std::move(batch)), time_ms);
   partition->appended_bytes += append.batch.size();
   if (!group_.compacted.empty() && requests_compaction(as_text(append.batch))) {
     storage::CompactionState compaction = partition->log->compaction();

@@ -14,6 +14,7 @@
 #include "broker/group/apply_observer.h"
 #include "broker/group/group_counters.h"
 #include "broker/group/partition.h"
+#include "broker/group/trickle.h"
 #include "broker/raft/raft_group.h"
 #include "protocol/base/clock.h"
 #include "storage/journal/journal.h"
@@ -77,6 +78,7 @@ struct ReplicaContext {
   ShardCounters counters = {};
   ClusterTime time = {};
   KeyTables key_tables = {};
+  Trickle trickle = {};
   std::size_t direct_bytes = 0;       ///< of the entries of all the shard's replicas that wait for their runs
   SteadyTime backlog_ends{0};         ///< of the arrived appends, at the pace of DirectWriteOptions::least_bytes
   SteadyTime mixed_until{0};          ///< small batches have arrived between larger ones

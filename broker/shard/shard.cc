@@ -339,6 +339,7 @@ void Shard::housekeep() {
   }
   memory_freed_ &= all_quiet;
   context_.files->close_unused();
+  context_.trickle.look(counted_writes_, 2 * std::size_t{journal_->options().flush_bytes});
   check_journal_write(now);
   const bool clock_trusted = trusts_clock();
   if (!draining_) compactor_->look(clock_trusted);

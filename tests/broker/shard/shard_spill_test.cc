@@ -1,6 +1,7 @@
 // Spills beside a steady producer: their pace, their order, and the checkpoints that wait for them.
 #include <gtest/gtest.h>
 
+#include "broker/group/trickle.h"
 #include "tests/broker/shard/shard_machine.h"
 
 namespace sluice::broker {
@@ -50,6 +51,31 @@ TEST_F(SteadyProducer, ReusesItsFlushBuffersAndLeavesTheNewestRecordsToReaders) 
   for (int nth = 0; nth < kPartitions; ++nth)
     EXPECT_GE(m.replica().find(ShardMachine::partition(nth))->log->unspilled_bytes(),
               kSpillBytes / kPartitions - 2 * kStepBytes);
+}
+
+TEST_F(SteadyProducer, HoldsFewFlushBuffersWhileItsRecordsTrickle) {
+  constexpr std::size_t kRecords = 300, kBufferBytes = 64U << 10;
+  for (std::size_t sent = 0; sent < kRecords; ++sent) {
+    ASSERT_TRUE(m.produce("small"));
+    m.run(std::chrono::milliseconds(200));
+  }
+  EXPECT_EQ(m.shard().report().logs.spilled_bytes, 0U);
+  EXPECT_LE(m.shard().report().journal_memory_bytes, 4 * kBufferBytes) << "each record has a block of its own there";
+  EXPECT_EQ(m.values(), std::vector<std::string>(kRecords, "small"));
+}
+
+TEST(Trickle, OnlyASlowSecondAllowsCopiesAndOnlyAFew) {
+  const SharedBytes batch = SharedBytes::take(std::vector<std::byte>(1'000)).slice(0, 40);
+  Trickle trickle;
+  const auto copies_after = [&](std::uint64_t written_bytes) {
+    trickle.look(written_bytes, 100);
+    int copies = 0;
+    for (int nth = 0; nth < 5; ++nth) copies += trickle.for_log(batch).owner() != batch.owner() ? 1 : 0;
+    return copies;
+  };
+  EXPECT_EQ(copies_after(99), 2);
+  EXPECT_EQ(copies_after(199), 0);
+  EXPECT_EQ(copies_after(200), 2);
 }
 
 TEST_F(SteadyProducer, GetsItsCheckpointInStepsAndLosesNothing) {
