@@ -30,7 +30,7 @@ struct ArchiveThreads::Shared {
     std::deque<Job>& jobs = lanes[lane];
     const auto has_news = [&] { return stopped || !jobs.empty(); };
     for (;;) {
-      if (!changed.wait_for(lock, std::chrono::seconds(15), has_news)) {
+      if (!changed.wait_for(lock, std::chrono::seconds(1), has_news)) {
         lock.unlock();
         own.reset();
         lock.lock();
