@@ -111,6 +111,10 @@ bool FilePool::try_acquire(Waiter& waiter) {
       return try_acquire(waiter);
     }
     open_.push_front({waiter.path, waiter.access, std::move(*file)});
+    if (brief_opens_left_ > 0) {
+      --brief_opens_left_;
+      open_.front().brief = true;
+    }
     found = by_path_.emplace(Key(open_.front().path, waiter.access), open_.begin()).first;
   }
   const auto entry = found->second;
@@ -142,7 +146,7 @@ void FilePool::close(std::list<Entry>::iterator entry) {
 
 void FilePool::unpin(std::list<Entry>::iterator entry) {
   CHECK(entry->leases > 0);
-  if (--entry->leases == 0 && entry->forgotten) close(entry);
+  if (--entry->leases == 0 && (entry->forgotten || (entry->brief && !entry->unsynced))) close(entry);
 }
 
 void FilePool::set_unsynced(Entry& entry, bool unsynced) {
@@ -203,6 +207,7 @@ void FilePool::let_go() {
 }
 
 void FilePool::close_unused() {
+  brief_opens_left_ = kBriefOpens;
   for (auto entry = open_.begin(); entry != open_.end();) {
     const auto here = entry++;
     if (!std::exchange(here->used, false) && here->leases == 0 && !here->unsynced) close(here);

@@ -1,5 +1,6 @@
-// The open files of a shard's logs. A lease pins one file while an operation uses it. Files without
-// a lease stay open until they have been unused for a second, or the limit is reached; then the least recently used one is closed.
+// The open files of a shard's logs. A lease pins one file while an operation uses it. Opening a file is cheap, so the
+// first kBriefOpens files of each second close with their last lease. A busier shard keeps the further ones until they
+// have been unused for a second, or the limit is reached; then the least recently used one is closed.
 //
 // Invariants: at most `max_open_files` files are open, and a leased file is never closed. If all are leased, the
 // next caller waits its turn. So an operation holds at most one lease at a time, and never waits while it holds one.
@@ -107,8 +108,9 @@ class FilePool : public std::enable_shared_from_this<FilePool> {
   /// For an idle shard: frees the memory kept for reuse, and
   /// closes files that can be opened again, synced ones included.
   void let_go();
-  /// Call this once a second. It closes the files that had no lease since the last call, because opening one is cheap.
+  /// Call this once a second. It closes the files that had no lease since the last call, and renews kBriefOpens.
   void close_unused();
+  static constexpr std::size_t kBriefOpens = 100;
 
  private:
   static constexpr std::size_t kIdleStaging = 8;
@@ -119,6 +121,7 @@ class FilePool : public std::enable_shared_from_this<FilePool> {
     std::unique_ptr<File> file;
     std::size_t leases = 0;
     bool forgotten = false;
+    bool brief = false;        ///< it closes with its last lease, once it is synced
     bool used = true;          ///< since the last round of close_unused()
     std::uint64_t writes = 0;  ///< through the page cache: incremented when one begins and when one ends
     bool unsynced = false;     ///< some of these writes may not be covered by a sync
@@ -146,6 +149,7 @@ class FilePool : public std::enable_shared_from_this<FilePool> {
   LogStats counted_;  ///< without the values that the pool itself knows
   std::size_t max_open_files_;
   std::size_t unsynced_ = 0;
+  std::size_t brief_opens_left_ = 0;
   bool direct_refused_ = false;
   std::list<Entry> open_;                              ///< most recently used first
   std::map<Key, std::list<Entry>::iterator> by_path_;  ///< without the forgotten ones

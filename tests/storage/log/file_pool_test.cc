@@ -62,6 +62,18 @@ TEST(FilePool, ClosesWhatWasUnusedForARound) {
   p.leases.clear();
 }
 
+TEST(FilePool, KeepsFilesOnlyWhileItOpensMany) {
+  Pool p;
+  for (const char* path : {"a", "b"}) {
+    p.pool->close_unused();
+    for (std::size_t opened = 1; opened <= FilePool::kBriefOpens + 1; ++opened) {
+      p.acquire(path);
+      p.end_first();
+      ASSERT_EQ(p.pool->is_open(path, FilePool::Access::buffered), opened > FilePool::kBriefOpens) << opened;
+    }
+  }
+}
+
 TEST(FilePool, ClosesTheLeastRecentlyUsed) {
   Pool p;
   for (const char* path : {"a", "b", "a"}) {
@@ -125,6 +137,7 @@ TEST(FilePool, WhatIsWrittenStaysOpenUntilItIsSynced) {
     std::move(lease).sync([](Result<void>) {});
   };
   const auto is_open = [&](const std::string& path) { return p.pool->is_open(path, FilePool::Access::buffered); };
+  p.pool->close_unused();  // so that files close with their leases
   EXPECT_FALSE(write("a"));
   p.scheduler.run_until_idle();
   for (const char* path : {"b", "c", "d"}) {
@@ -143,7 +156,6 @@ TEST(FilePool, WhatIsWrittenStaysOpenUntilItIsSynced) {
   sync("a");
   p.scheduler.run_until_idle();
   EXPECT_EQ(p.pool->unsynced_files(), 0U);
-  let_go(*p.pool);
   EXPECT_FALSE(is_open("a"));
 }
 
