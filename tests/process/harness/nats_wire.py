@@ -2,6 +2,7 @@
 import collections
 import json
 import socket
+import uuid
 
 from cli import LIMIT_S
 
@@ -21,7 +22,7 @@ class NatsClient:
 
     def __init__(self, test, gateway, greet=True, tls=None, **options):
         self.socket = socket.create_connection(("127.0.0.1", gateway.ports["nats"]), LIMIT_S)
-        self.inbox, self.input = f"_INBOX.{id(self)}", self.socket.makefile("rb")
+        self.inbox, self.input = f"_INBOX.{uuid.uuid4().hex}", self.socket.makefile("rb")
         test.addCleanup(self.close)
         self.info = json.loads(self.input.readline()[5:] or "null")
         if tls:
