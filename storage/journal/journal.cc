@@ -114,7 +114,7 @@ void Journal::read(const JournalPosition& position, UniqueFunction<void(Result<S
 
 void Journal::release(RaftGroupId group, LogIndex index, std::size_t readable) {
   if (readable > 0) impl_->files_.keep_spares_readable();
-  impl_->index_.release(group, index, readable);
+  impl_->index_.release(group, index, readable, impl_->files_.oldest_readable());
   if (impl_->files_.started()) impl_->files_.retry(impl_->writer_.last_record());
 }
 void Journal::restart(RaftGroupId group, LogIndex index) {

@@ -423,6 +423,14 @@ JournalFilePtr JournalFiles::find(std::uint64_t number) const {
   return nullptr;
 }
 
+std::uint64_t JournalFiles::oldest_readable() const {
+  std::uint64_t oldest = live_.empty() ? 0 : live_.front()->number;
+  for (const SpareFile& spare : spare_) {
+    if (spare.readable) oldest = std::min(oldest, spare.readable->number);
+  }
+  return oldest;
+}
+
 std::uint64_t JournalFiles::used_bytes() const {
   std::uint64_t sum = 0;
   bool free_so_far = newest_ready_ != 0;

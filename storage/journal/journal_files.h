@@ -129,6 +129,8 @@ class JournalFiles {
   void keep_spares_readable() { readable_spares_ = true; }
   /// A live file or a readable spare, or nullptr.
   JournalFilePtr find(std::uint64_t number) const;
+  /// find() has no file below this number.
+  std::uint64_t oldest_readable() const;
   std::uint64_t journal_id() const { return journal_id_; }
   std::uint64_t used_bytes() const;
   std::uint64_t capacity_bytes() const;

@@ -73,7 +73,7 @@ void JournalIndex::covered(RaftGroupId id, LogIndex index) {
   group.covered = std::max(group.covered, index);
 }
 
-void JournalIndex::release(RaftGroupId id, LogIndex index, std::size_t readable) {
+void JournalIndex::release(RaftGroupId id, LogIndex index, std::size_t readable, std::uint64_t oldest_file) {
   Group& group = groups_[id];
   if (index <= group.released) return;
   end_carry_of(id);
@@ -86,7 +86,8 @@ void JournalIndex::release(RaftGroupId id, LogIndex index, std::size_t readable)
     group.first = group.first.next();
   }
   if (group.first != index.next()) readable = 0;  // the last of them is not in the journal
-  kept.erase(kept.begin(), kept.end() - static_cast<std::ptrdiff_t>(std::min(readable, kept.size())));
+  const auto wanted = kept.end() - static_cast<std::ptrdiff_t>(std::min(readable, kept.size()));
+  kept.erase(kept.begin(), std::ranges::lower_bound(wanted, kept.end(), oldest_file, {}, &JournalPosition::file));
 }
 
 void JournalIndex::restart(RaftGroupId group) {

@@ -42,8 +42,8 @@ class JournalIndex {
 
   /// A durable checkpoint says that the group had entries up to `index` at least.
   void covered(RaftGroupId group, LogIndex index);
-  /// find() still knows the last `readable` of the released entries.
-  void release(RaftGroupId group, LogIndex index, std::size_t readable);
+  /// find() still knows the last `readable` of the released entries, unless they lie before `oldest_file`.
+  void release(RaftGroupId group, LogIndex index, std::size_t readable, std::uint64_t oldest_file);
   /// Forgets everything of the group except its vote.
   void restart(RaftGroupId group);
   void forget(RaftGroupId group);

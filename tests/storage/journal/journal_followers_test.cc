@@ -1,4 +1,5 @@
 // Replicated groups need two things of a journal: released entries stay readable, and a log can begin again.
+#include "storage/journal/journal_index.h"
 #include "tests/storage/journal/journal_world.h"
 
 namespace sluice::storage {
@@ -32,12 +33,23 @@ TEST_F(JournalForFollowers, ReleasedEntriesPinNothingAndTheOldestFileIsReusedFir
   EXPECT_LE(journal->usage().used_bytes, options.file_bytes);
   std::uint64_t next = last;
   for (std::uint64_t file = first_file + 4; knows(1); ++file) next = fill_until(file, next + 1);
+  journal->release(kFiller, LogIndex(next), 1000);
   EXPECT_EQ(read(position(9, last - 1)), std::string(7000, 'f')) << "its file is a spare, and is not needed yet";
   for (int round = 0; round < 10; ++round) {
     journal->release(kFiller, LogIndex(next), 1000);
     next = fill_until(position(9, next).file + 1, next + 1);
   }
   EXPECT_FALSE(knows(last)) << "the journal has gone on within its capacity";
+}
+
+TEST(JournalIndex, KeepsNoPlacesInFilesThatAreGone) {
+  JournalIndex index;
+  for (std::uint64_t entry = 1; entry <= 6; ++entry) index.put(kFiller, LogIndex(entry), {.file = entry / 2}, entry);
+  index.release(kFiller, LogIndex(2), 1000, 0);
+  EXPECT_TRUE(index.find(kFiller, LogIndex(1)));
+  index.release(kFiller, LogIndex(5), 1000, 2);
+  for (std::uint64_t entry = 1; entry <= 6; ++entry)
+    EXPECT_EQ(index.find(kFiller, LogIndex(entry)).has_value(), entry >= 4) << entry;
 }
 
 TEST_F(JournalForFollowers, ALogThatBeginsAgainKeepsItsVoteAndLosesItsEntries) {
