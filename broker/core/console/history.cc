@@ -70,6 +70,7 @@ void History::record(const Figures& figures) {
   }
   is_incomplete_ = lacks_an_answer(figures);
   samples_.add(minute, 1, is_incomplete_);
+  drop_ended();
   for (const TopicFigures& topic : figures.topics) {
     if (!topic.has_rates || (topic.bytes_a_second == 0 && !is_incomplete_)) continue;
     add_sparse(of_topic(topic.name, "records_in"), topic.records_a_second);
@@ -124,12 +125,24 @@ void History::add_sparse(std::string_view name, double value) {
 void History::add(std::string_view name, double value) {
   auto found = series_.find(name);
   if (found == series_.end()) {
-    const std::size_t bytes = kBytesOfNode + sizeof(Series) + name.size();
+    const std::size_t bytes = bytes_of(name);
     while (bytes_ + bytes > most_bytes_ && !series_.empty()) drop_oldest();
     bytes_ += bytes;
     found = series_.emplace(name, Series{.changed = samples_.minute}).first;
   }
   found->second.add(samples_.minute, static_cast<float>(value), is_incomplete_);
+}
+
+std::size_t History::bytes_of(std::string_view name) { return kBytesOfNode + sizeof(Series) + name.size(); }
+
+void History::drop_ended() {
+  const std::int64_t kept =
+      longest_ == Span::hour ? std::int64_t{kMinutes} : kMinutesAQuarter * std::int64_t{kQuarters};
+  std::erase_if(series_, [&](const auto& named) {
+    const bool has_ended = named.second.minute + kept <= samples_.minute;
+    if (has_ended) bytes_ -= bytes_of(named.first);
+    return has_ended;
+  });
 }
 
 /// It drops a sixteenth at once, so that a new series costs little on average. Those of the cluster go last.
@@ -142,7 +155,7 @@ void History::drop_oldest() {
   std::nth_element(all.begin(), last, all.end(),
                    [](const auto& one, const auto& other) { return one.first < other.first; });
   for (auto at = all.begin(); at <= last; ++at) {
-    bytes_ -= kBytesOfNode + sizeof(Series) + at->second->first.size();
+    bytes_ -= bytes_of(at->second->first);
     series_.erase(at->second);
   }
   has_dropped_ = true;

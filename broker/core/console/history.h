@@ -2,7 +2,8 @@
 //
 // A series that gets no value in a sample has 0 there, so quiet topics take no memory. If the sample lacks the answer
 // of a leader, such a series has a gap instead. A partial sum is never stored. Invariant: all series together take
-// at most `most_bytes`. Beyond that, those that changed least recently are dropped. Owner: Survey.
+// at most `most_bytes`. Beyond that, those that changed least recently are dropped. A series also ends when its last
+// value is older than the longest span. Owner: Survey.
 #pragma once
 
 #include <array>
@@ -30,8 +31,8 @@ class History {
   static constexpr std::int64_t kRecentSampleMs = 5'000;
 
   /// The names here assume a sample each minute. With another `sample_ms`, all spans shrink in proportion.
-  explicit History(std::size_t most_bytes = 16U << 20, std::int64_t sample_ms = 60'000)
-      : most_bytes_(most_bytes), sample_ms_(sample_ms) {}
+  explicit History(std::size_t most_bytes = 16U << 20, std::int64_t sample_ms = 60'000, Span longest = Span::day)
+      : most_bytes_(most_bytes), sample_ms_(sample_ms), longest_(longest) {}
 
   /// Takes the rates of `figures` as the sample of their minute. A second sample of a minute is ignored, and a clock that
   /// has gone back begins a new history.
@@ -68,9 +69,12 @@ class History {
   /// The same, but a 0 makes no new series.
   void add_sparse(std::string_view name, double value);
   void drop_oldest();
+  void drop_ended();
+  static std::size_t bytes_of(std::string_view name);
 
   const std::size_t most_bytes_;
   const std::int64_t sample_ms_;
+  const Span longest_;
   Series samples_;  ///< has 1 for each sample
   std::map<std::string, Series, std::less<>> series_;
   std::size_t bytes_ = 0;

@@ -67,7 +67,7 @@ class Survey {
 
   ServiceContext& context_;
   History history_;
-  History recent_{4U << 20, History::kRecentSampleMs};
+  History recent_{4U << 20, History::kRecentSampleMs, History::Span::hour};
   std::optional<SteadyTime> follows_until_;  ///< nullopt: `recent_` gets no samples
   FiguresPtr latest_;
   FiguresPtr sampled_;                 ///< null: there are no rounds each minute

@@ -35,6 +35,18 @@ TEST(History, TellsAGapFromAZero) {
       << "the ring has forgotten the first hour";
 }
 
+TEST(History, EndsASeriesThatNoSpanShows) {
+  for (const auto& [longest, minutes] : {std::pair(History::Span::hour, 60), std::pair(History::Span::day, 24 * 60)}) {
+    History history(1U << 20, kOneMinuteMs, longest);
+    record_lag(history, 0, 7, "gone");
+    record_lag(history, minutes - 1, 1);
+    const std::size_t with_both = history.bytes();
+    record_lag(history, minutes, 1);
+    EXPECT_LT(history.bytes(), with_both) << minutes;
+    EXPECT_EQ(last_three(history, minutes), (Values{std::nullopt, 1, 1}));
+  }
+}
+
 TEST(Rates, DoNotDropToZeroBetweenTwoCloseRounds) {
   Figures first;
   first.topics.emplace_back().known = true;
