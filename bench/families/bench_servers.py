@@ -15,9 +15,10 @@ import sys
 import bench_machine
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-BUILD = ROOT / "build" / os.environ.get("SLUICE_PRESET", "release")  # ./dev bench sets it
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "sluice"  # of the peers
-os.environ.setdefault("SLUICED", str(BUILD / "sluiced"))
+# ./dev bench names a preset, and a test names its broker. The other programs lie beside the broker.
+os.environ.setdefault("SLUICED", str(ROOT / "build" / os.environ.get("SLUICE_PRESET", "release") / "sluiced"))
+BUILD = pathlib.Path(os.environ["SLUICED"]).parent
 sys.path.insert(0, str(ROOT / "tests" / "process" / "harness"))
 sys.dont_write_bytecode = True
 import broker as process  # noqa: E402
