@@ -55,6 +55,17 @@ class Release(unittest.TestCase):
         self.release("status")
         self.assertRegex(self.output, f"(?s)docs +{self.git('rev-parse --short=12 HEAD')}, 0 commits ago.*tidy +never.*fuzz +never")
 
+    def test_the_report_that_interop_rewrites_does_not_keep_later_stages_from_counting(self):
+        report = self.root / "tests/interop/results.md"
+        report.parent.mkdir()
+        report.write_text("the last run")
+        self.git("add .")
+        self.git("commit -qm report")
+        report.write_text("this run")
+        self.release("tidy")
+        self.release("status")
+        self.assertRegex(self.output, f"tidy +{self.git('rev-parse --short=12 HEAD')}")
+
     def test_the_hash_of_the_commit_chooses_further_seeds(self):
         self.release("seeds")
         self.assertEqual(self.calls, ["./dev sim 500", f"./dev sim 50 --first {1000 + int(self.git('rev-parse HEAD')[:8], 16)}"])
