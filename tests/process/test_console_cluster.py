@@ -90,7 +90,7 @@ class LaggingNode(ConsoleSetUp, NodesTest):
         api.post("node/drain", node=3)
         wait_until(lambda: self.status(self.node)["nodes"][2]["leads"] == 0, "no write waits for the node")
         self.relay.distant = last
-        self.set_position("g", "t", 0)
+        self.assertIsNot(self.set_position("g", "t", 0), last)
         api.post("group/mute", id="g")
         self.relay.distant = None
         self.assertTrue(self.ok("group", "describe", "g", "--output", "json").json()["muted"])

@@ -11,8 +11,9 @@ from confluent_kafka import Producer, TopicPartition
 import clients
 from broker import wait_until
 from consul import ConfigTest, Consul
-from native_client import ROOT, NativeClient
+from native_client import ROOT, NativeClient, NativeError
 
+NOT_LEADER = 400
 OPENAPI = json.loads((ROOT / "broker/http/api/openapi.json").read_text())
 
 
@@ -85,9 +86,20 @@ class ConsoleSetUp:
         self.send_lines(topic, *map(json.dumps, records), flags=("--format", "json", *flags))
 
     def set_position(self, group, topic, offset, partition=0):
-        with NativeClient(self.node.native_port) as client:
-            parts = client.ask("GROUP_COMMIT", group=group, parts=[{"topic": topic, "partition": partition, "offset": offset}])[0].parts
-        self.assertEqual([part.error.code for part in parts], [0])
+        """Returns the group's coordinator, which may be any node."""
+        def coordinator():
+            for node in (node for node in self.brokers if node.running):
+                with NativeClient(node.native_port) as client:
+                    try:
+                        parts = client.ask("GROUP_COMMIT", group=group, parts=[{"topic": topic, "partition": partition, "offset": offset}])[0].parts
+                    except NativeError as refused:
+                        if refused.error.code == NOT_LEADER:
+                            continue
+                        raise
+                self.assertEqual([part.error.code for part in parts], [0])
+                return node
+            return None
+        return wait_until(coordinator, f"a node coordinates the group {group}")
 
     def open_transaction(self, name, topic, records=3):
         """Returns a producer whose open transaction has records in partition 0."""
