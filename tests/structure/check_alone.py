@@ -4,20 +4,20 @@
 
 A build with units and precompiled headers does not see that a file lacks an include. With COUNT, only so many files are
 checked: those that changed last. BUILD must have the generated headers. A header is checked with its
-source if the source includes it first.
+source if the source includes it first. All files take over an hour of CPU time, so ccache remembers those that have passed.
 """
 import os
 import pathlib
 import re
 import subprocess
 import sys
+import tempfile
 from concurrent.futures import ThreadPoolExecutor
 
 from check_structure import PUBLIC, ROOT, sources
 
 FLAGS = ["-std=c++20", "-fsyntax-only", "-x", "c++", "-I", ROOT, "-I", os.path.join(ROOT, PUBLIC), "-DASIO_STANDALONE",
-         "-DASIO_HAS_CO_AWAIT", "-DASIO_HAS_STD_COROUTINE", "-DFMT_SHARED", '-DSLUICE_VERSION="0"',
-         "-Wall", "-Wextra", "-Wno-pragma-once-outside-header"]
+         "-DASIO_HAS_CO_AWAIT", "-DASIO_HAS_STD_COROUTINE", "-DFMT_SHARED", '-DSLUICE_VERSION="0"', "-w"]
 
 
 def first_include(path: str) -> str:
@@ -31,21 +31,26 @@ def latest_first(paths: list[str]) -> list[str]:
     return sorted(paths, key=lambda path: age.get(path, -1))  # what is not committed has no age
 
 
+def compiles_alone(path: str, build: str) -> bool:
+    # With a list of the includes, ccache need not preprocess the file once more.
+    with tempfile.NamedTemporaryFile() as includes:
+        done = subprocess.run(["ccache", "clang++-19", *FLAGS, "-I", build, "-MD", "-MF", includes.name, os.path.join(ROOT, path)],
+                              env=os.environ | {"CCACHE_DEPEND": "1"}, capture_output=True, text=True)
+    if done.returncode != 0:
+        print(f"{path} does not compile alone:\n{done.stderr}", file=sys.stderr, flush=True)
+    return done.returncode == 0
+
+
 def main() -> int:
     build = sys.argv[1]
     count = int(sys.argv[2]) if len(sys.argv) > 2 else None
     with_source = {first_include(path) for path in sources() if path.endswith(".cc")}
     chosen = latest_first([path for path in sources() if not path.endswith(".c") and path.removeprefix(PUBLIC) not in with_source])
 
-    def check(path: str) -> str:
-        done = subprocess.run(["clang++-19", *FLAGS, "-I", build, os.path.join(ROOT, path)], capture_output=True, text=True)
-        return "" if done.returncode == 0 else f"{path} does not compile alone:\n{done.stderr}"
-
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        said = list(pool.map(check, chosen[:count]))
-    problems = [text for text in said if text]
-    print(*problems, sep="\n", end="", file=sys.stderr)
-    print(f"alone: {len(said)} of {len(chosen)} files checked, {len(problems)} problems")
+        results = list(pool.map(lambda path: compiles_alone(path, build), chosen[:count]))
+    problems = results.count(False)
+    print(f"alone: {len(results)} of {len(chosen)} files checked, {problems} problems")
     return 1 if problems else 0
 
 
