@@ -29,8 +29,9 @@ def number_of(value):
 class Service:
     def __init__(self, site, client, command, partitions=2):
         self.site, self.title, self.name, self.problem = site, client.title, user_name(client.title), None
-        self.partitions = partitions
-        site.sluice("topic", "create", self.name, "--partitions", str(partitions))
+        # This client fails if one member's partitions get different leaders (see the manual), so each member gets several.
+        self.partitions = max(partitions, 4) if client.title.startswith("@platformatic") else partitions
+        site.sluice("topic", "create", self.name, "--partitions", str(self.partitions))
         secret = site.secret(self.name, "--produce", self.name, "--consume", self.name)
         self.line = f"sluice://{self.name}:{secret}@{','.join(site.names)}?ca=file:{site.ca}"
         login = Login(f"{NAMES[0]}:9092", "SCRAM-SHA-512", self.name, secret, str(site.ca))
@@ -47,7 +48,10 @@ class Service:
         wait_until(lambda: len(acknowledged) >= before + self.partitions, "new records are acknowledged")
         wait_until(lambda: self.are_in_every_partition(set(acknowledged[before:])), "every partition has a new acknowledged record")
         due = set(acknowledged)
-        wait_until(lambda: due <= self.programs[0].consumed | self.programs[1].consumed, "all acknowledged records are consumed")
+        wait_until(lambda: due <= self.consumed(), "all acknowledged records are consumed")
+
+    def consumed(self):
+        return self.programs[0].consumed | self.programs[1].consumed
 
     def are_in_every_partition(self, values):
         with contextlib.suppress(AssertionError):  # the command can fail while a node is away, or has not joined
@@ -62,7 +66,8 @@ class Service:
         return partitions
 
     def said(self):
-        return self.programs[0].said()
+        lacking = sorted(set(self.programs[0].acknowledged) - self.consumed(), key=number_of)
+        return "\n".join([f"--- not consumed: {len(lacking)}, first {lacking[:5]}", *(program.said() for program in self.programs)])
 
     def end(self):
         for program in self.programs:

@@ -78,10 +78,15 @@ async function kafkajs() {
   };
 }
 
-/** The consumer spends all retries of `listOffsets` on the leader that it knew first. So it gets few, and its other calls wait longer. */
+/** If the partitions of one fetch get different leaders, the consumer keeps asking their old one, and then ends its stream. */
+const asksOldLeader = (error) =>
+  error.findBy?.("apiId", "NOT_LEADER_OR_FOLLOWER") || [...messages(error)].some((text) => text.startsWith("Cannot find broker with node id"));
+
+/** `listOffsets` also spends all retries on the leader that it knew first. So the consumer gets few, and other errors wait longer. */
 const fewRetries = {
   retries: 10,
-  retryDelay: (client, operation, attempt) => (operation === "listOffsets" ? RETRY_MS : (attempt * process.env.PATIENCE_MS) / 55),
+  retryDelay: (client, operation, attempt, retries, error) =>
+    operation === "listOffsets" || asksOldLeader(error) ? RETRY_MS : (attempt * process.env.PATIENCE_MS) / 55,
 };
 
 async function platformatic() {
@@ -104,9 +109,8 @@ async function platformatic() {
         const stream = await consumer.consume({ topics: [topic], mode: "committed", fallbackMode: "earliest" });
         for await (const message of stream) consumed(message.value);
       };
-      // If a dead node's partitions get different leaders, the consumer still wants that node, and ends its stream.
       const readAgain = (error) => {
-        if (![...messages(error)].some((text) => text.startsWith("Cannot find broker with node id"))) throw error;
+        if (!asksOldLeader(error)) throw error;
         return sleep(RETRY_MS).then(read).catch(readAgain);
       };
       await read().catch(readAgain);
