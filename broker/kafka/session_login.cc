@@ -22,6 +22,13 @@ bool is_offered(SaslMechanism mechanism, bool confidential) {
   return confidential || mechanism == SaslMechanism::scram_sha_512 || mechanism == SaslMechanism::scram_sha_256;
 }
 
+/// A client renews its login shortly before this time is over, and never if it is 0. While its next token is late, the
+/// renewals close in on the end of the connection, and librdkafka hangs for good if one is due at that moment.
+std::int64_t lifetime_to_announce_ms(std::int64_t left_ms) {
+  constexpr std::int64_t kShortestMs = 1'000;
+  return left_ms < kShortestMs ? 0 : left_ms;
+}
+
 }  // namespace
 
 void KafkaSession::require_login() {
@@ -204,7 +211,7 @@ void KafkaSession::answer_login(CallPtr call, std::string_view message) {
   }
   response.auth_bytes = as_bytes(step->reply);
   if (step->login && step->login->token_expires_ms != 0)
-    response.session_lifetime_ms = std::max<std::int64_t>(step->login->token_expires_ms - access().now().count(), 1);
+    response.session_lifetime_ms = lifetime_to_announce_ms(step->login->token_expires_ms - access().now().count());
   call->reply(response);
 }
 

@@ -70,6 +70,13 @@ class Renewal(IssuerTest):
 
 
 class Librdkafka(IssuerTest):
+    def test_no_renewal_is_due_just_as_the_connection_ends(self):
+        self.trust()
+        end, lifetimes = time.time() + 2, []
+        token = self.issuer.token(exp=end)
+        wait_until(lambda: lifetimes.append(self.bearer(token).lifetime_ms) or time.time() > end, "the end of the token", pause_s=0.1)
+        self.assertEqual([lifetime for lifetime in lifetimes if 0 < lifetime < 1000], [])
+
     def test_it_outlives_its_first_token(self):
         self.trust()
         self.auth("allow User:corp:anna --produce t")
