@@ -137,10 +137,10 @@ class AccessApi {
   virtual Result<Login> log_in(const Credential& credential, std::string_view address) = 0;
   /// `chain` is as Stream::peer_certificates() has it. nullopt: it is no login, and the client continues without one.
   virtual std::optional<Login> log_in_by_certificate(std::span<const std::string> chain, std::string_view address) = 0;
-  /// Whether the text is a token whose issuer may have a new key, and one more login may wait.
-  virtual bool lacks_key(std::string_view token) const = 0;
-  /// Only after lacks_key(). Asks for a fetch, and calls `then` when the key is there, or after 2 s; never inside this call.
-  virtual void await_key(std::string token, UniqueFunction<void()> then) = 0;
+  /// Whether the token or secret may be newer than this node's keys, and one more login may wait.
+  virtual bool lacks_key(std::string_view credential) const = 0;
+  /// Only after lacks_key(). Calls `then` when the node has the newest keys, or after 2 s; never inside this call.
+  virtual void await_key(std::string credential, UniqueFunction<void()> then) = 0;
   /// Asks for a fetch of an issuer's keys. Errors: unauthorized, not_found.
   virtual Result<void> refresh_issuer(const Caller& caller, const std::string& name) = 0;
   /// `key` is that of a webhook in `_config`. `done` may be called inside this call.

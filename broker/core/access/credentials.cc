@@ -6,7 +6,9 @@
 
 #include "protocol/platform/mesh_names.h"
 #include "protocol/sasl/client_certificate.h"
+#include "protocol/sasl/crypto.h"
 #include "protocol/sasl/outside_token.h"
+#include "protocol/sasl/secret.h"
 
 namespace sluice::broker {
 namespace {
@@ -184,6 +186,16 @@ std::optional<sasl::PublicKey> verifying_key(const AuthView& view, std::string_v
 
 bool is_own_token(const AuthView& view, std::string_view token) {
   return !view.signing_keys().empty() && view.signing_keys().contains(sasl::key_id_of_token(token));
+}
+
+bool is_unknown_credential(const AuthView& view, std::string_view text, WallTime now) {
+  if (!sasl::looks_like_token(text))
+    return text.starts_with(sasl::kSecretPrefix) &&
+           view.secret_with_hash(sasl::digest(sasl::Hash::sha256, text)) == nullptr;
+  if (is_own_token(view, text)) return false;
+  if (view.issuers().empty()) return true;
+  const auto selected = select_key(view, text, now, Entrance::gateway);
+  return !selected && selected.error().kind == RefusalKind::no_issuer;
 }
 
 base::Result<sasl::Claims> check_own_token(const AuthView& view, std::string_view token, WallTime now,

@@ -61,6 +61,8 @@ std::optional<sasl::PublicKey> verifying_key(const AuthView& view, std::string_v
 
 /// Whether the token names a signing key of this cluster. All others go to check_outside_token().
 bool is_own_token(const AuthView& view, std::string_view token);
+/// Whether the text is a generated secret that no user has, or a token of neither a signing key nor an issuer of the view.
+bool is_unknown_credential(const AuthView& view, std::string_view text, WallTime now);
 
 struct OwnTokenCheck {
   std::string_view audience;      ///< a service, or `sluice:` and the cluster's id

@@ -197,8 +197,8 @@ PlatformServer::Held PlatformServer::hold(const HttpRequest& request, HttpDone d
 
 void PlatformServer::receive(const HttpRequest& request, HttpDone done) {
   AccessApi& access = broker_.access();
-  auto credential =
-      request.confidential && access.view().takes_outside_tokens() ? credential_of(request) : std::nullopt;
+  const bool may_lack_keys = access.view().takes_outside_tokens() || views_.may_lag();
+  auto credential = request.confidential && may_lack_keys ? credential_of(request) : std::nullopt;
   if (!credential || !access.lacks_key(credential->text)) return take(request, std::move(done));
   if (Held held = hold(request, std::move(done), &PlatformServer::take))
     access.await_key(std::move(credential->text), [held = std::move(held)]() mutable { held({}); });

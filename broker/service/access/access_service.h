@@ -43,9 +43,9 @@ class AccessService final : public AccessApi {
   std::optional<Login> log_in_by_certificate(std::span<const std::string> chain, std::string_view address) override {
     return logins_.log_in_by_certificate(chain, address);
   }
-  bool lacks_key(std::string_view token) const override { return key_waits_.lacks_key(token); }
-  void await_key(std::string token, UniqueFunction<void()> then) override {
-    key_waits_.await_key(std::move(token), std::move(then));
+  bool lacks_key(std::string_view credential) const override { return key_waits_.lacks_key(credential); }
+  void await_key(std::string credential, UniqueFunction<void()> then) override {
+    key_waits_.await_key(std::move(credential), std::move(then));
   }
   Result<void> refresh_issuer(const Caller& caller, const std::string& name) override;
   void webhook_secrets(const CallerPtr& caller, std::string key,

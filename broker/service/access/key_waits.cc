@@ -4,6 +4,8 @@
 
 #include "broker/core/access/credentials.h"
 #include "broker/service/cluster/leaders.h"
+#include "broker/service/cluster/on_shard.h"
+#include "broker/service/tables/table_home.h"
 
 namespace sluice::broker {
 
@@ -16,13 +18,34 @@ std::string KeyWaits::issuer_of(std::string_view token) const {
   return issuer_lacking_key(context_.auth, token, context_.cluster_time(), Entrance::gateway);
 }
 
-bool KeyWaits::lacks_key(std::string_view token) const {
-  return waiting_.size() < kMostWaiting && !issuer_of(token).empty();
+bool KeyWaits::lacks_key(std::string_view credential) const {
+  if (waiting_.size() + catching_up_ >= kMostWaiting) return false;
+  const bool may_lag = context_.view.node_rows().size() > 1;
+  return !issuer_of(credential).empty() ||
+         (may_lag && is_unknown_credential(context_.auth, credential, context_.cluster_time()));
 }
 
-void KeyWaits::await_key(std::string token, UniqueFunction<void()> then) {
-  ask_for_fetch(issuer_of(token));
-  end_after(waiting_.insert(waiting_.end(), {std::move(token), std::move(then)}), kMostWait);
+void KeyWaits::await_key(std::string credential, UniqueFunction<void()> then) {
+  const std::string issuer = issuer_of(credential);
+  if (issuer.empty()) return await_controller(std::move(then));
+  ask_for_fetch(issuer);
+  end_after(waiting_.insert(waiting_.end(), {std::move(credential), std::move(then)}), kMostWait);
+}
+
+/// The wait also outlasts an election, because a controller can die before it has told the others of its last commit.
+void KeyWaits::await_controller(UniqueFunction<void()> then) {
+  ++catching_up_;
+  UniqueFunction<void(Result<void>)> end = [this, then = std::move(then)](const Result<void>&) mutable {
+    --catching_up_;
+    then();
+  };
+  on_shard_of(context_, kControllerGroup, std::chrono::duration_cast<Millis>(kMostWait), std::move(end),
+              [](ServiceContext& there, auto answer) {
+                there.service<Leaders>().catch_up([&there, answer = std::move(answer)](Result<void> newest) mutable {
+                  there.service<TableHome>().flush();  // so the rows reach each thread before the answer
+                  answer(std::move(newest));
+                });
+              });
 }
 
 void KeyWaits::end_after(std::list<Waiting>::iterator waiting, Nanos delay) {

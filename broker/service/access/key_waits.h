@@ -1,4 +1,5 @@
-// The logins of one thread whose tokens name a key that their issuer may just have published.
+// The logins of one thread whose credentials may be newer than its view. Either an outside issuer has just published the
+// token's key, or another node has just stored the secret or the signing key.
 //
 // Invariants: at most kMostWaiting logins wait, each for kMostWait. The thread asks the controller once a second for an
 // issuer. Owner: AccessService. Thread safety: its thread.
@@ -23,8 +24,8 @@ class KeyWaits {
   KeyWaits& operator=(const KeyWaits&) = delete;
 
   // As in AccessApi.
-  bool lacks_key(std::string_view token) const;
-  void await_key(std::string token, UniqueFunction<void()> then);
+  bool lacks_key(std::string_view credential) const;
+  void await_key(std::string credential, UniqueFunction<void()> then);
   void ask_for_fetch(const std::string& issuer);
   /// A row of an issuer, or of its keys, has changed.
   void issuers_changed();
@@ -36,10 +37,12 @@ class KeyWaits {
     Clock::TimerId timer = 0;
   };
   std::string issuer_of(std::string_view token) const;
+  void await_controller(UniqueFunction<void()> then);
   void end_after(std::list<Waiting>::iterator waiting, Nanos delay);
 
   ServiceContext& context_;
-  std::list<Waiting> waiting_;
+  std::list<Waiting> waiting_;  ///< for an issuer
+  std::size_t catching_up_ = 0;
   std::map<std::string, SteadyTime> next_question_;  ///< by issuer
 };
 

@@ -55,8 +55,7 @@ class Invitations(NodesTest):
         first.kill()
         self.assertEqual(self.ok("consume", "t", SLUICE_BROKER=line).out, b"one\n")
         for node in nodes[1:]:
-            with_token = f"sluice://:{token}@127.0.0.1:{node.native_port}"
-            wait_until(lambda line=with_token: self.run_cli("topic", "list", SLUICE_BROKER=line).status == 0, "the token's key is committed there")
+            self.ok("topic", "list", SLUICE_BROKER=f"sluice://:{token}@127.0.0.1:{node.native_port}")
             self.assertEqual(self.run_cli("topic", "list", "--broker", f"127.0.0.1:{node.native_port}").status, 77)
             self.assertEqual((node.data / "auth.key").read_bytes(), (first.data / "auth.key").read_bytes())
             self.assertIn("early", self.at(node, "auth", "user", "list").out.decode())
