@@ -2,6 +2,7 @@
 #include "protocol/base/record_batch.h"
 #include "protocol/sasl/crypto.h"
 #include "tests/sim/nodes/quiet_trio.h"
+#include "tests/sim/nodes/users.h"
 
 namespace sluice::broker::sim {
 namespace {
