@@ -69,6 +69,8 @@ class Failover(QueueTrial):
         self.ran, self.confirmed = set(), []
         self.machine()
         nodes = self.grow()
+        # outcomes() expects each acknowledgement to be confirmed, but one that meets a change of leader fails.
+        wait_until(lambda: len({node["leads"] for node in self.status(self.node)["nodes"]}) == 1, "each node leads its share", LIMIT_S)
         self.topic(TOPIC, "--partitions", str(PARTITIONS))
         self.ok("queue", "create", QUEUE, "--topic", TOPIC)
         first, second = (self.program([*command, self.addresses(), QUEUE, TOPIC], self.read) for _ in range(2))
