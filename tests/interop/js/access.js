@@ -78,16 +78,24 @@ async function kafkajs() {
   };
 }
 
-/** If the partitions of one fetch get different leaders, the consumer keeps asking their old one, and then ends its stream. */
-const asksOldLeader = (error) =>
-  error.findBy?.("apiId", "NOT_LEADER_OR_FOLLOWER") || [...messages(error)].some((text) => text.startsWith("Cannot find broker with node id"));
+const hasGivenUp = (error) => [...messages(error)].some((text) => / failed \d+ times|^Cannot find broker/.test(text));
 
-/** `listOffsets` also spends all retries on the leader that it knew first. So the consumer gets few, and other errors wait longer. */
-const fewRetries = {
-  retries: 10,
-  retryDelay: (client, operation, attempt, retries, error) =>
-    operation === "listOffsets" || asksOldLeader(error) ? RETRY_MS : (attempt * process.env.PATIENCE_MS) / 55,
-};
+/**
+ * After a change of leader, a consumer can spend all its retries on the old leader, or on the fetch session of another request.
+ * It also keeps a coordinator that is gone from the metadata. Only a new consumer gets past all three, so each has few retries.
+ */
+async function readUntilItGivesUp(consumer) {
+  const failure = new Promise((_, reject) => consumer.on("error", reject).on("consumer:heartbeat:error", ({ error }) => reject(error)));
+  const read = async () => {
+    const stream = await consumer.consume({ topics: [topic], mode: "committed", fallbackMode: "earliest" });
+    for await (const message of stream) consumed(message.value);
+  };
+  await Promise.race([read(), failure]).catch((error) => {
+    if (!hasGivenUp(error)) throw error;
+  });
+  const close = () => consumer.close(true).catch(() => sleep(RETRY_MS).then(close)); // it fails while the coordinator is away
+  close();
+}
 
 async function platformatic() {
   const { Consumer, Producer } = await import("@platformatic/kafka");
@@ -104,16 +112,8 @@ async function platformatic() {
       return (value) => producer.send({ messages: [{ topic, key: Buffer.from(value), value: Buffer.from(value) }], acks: -1 });
     },
     async consume() {
-      const consumer = new Consumer({ ...settings, ...fewRetries, groupId });
-      const read = async () => {
-        const stream = await consumer.consume({ topics: [topic], mode: "committed", fallbackMode: "earliest" });
-        for await (const message of stream) consumed(message.value);
-      };
-      const readAgain = (error) => {
-        if (!asksOldLeader(error)) throw error;
-        return sleep(RETRY_MS).then(read).catch(readAgain);
-      };
-      await read().catch(readAgain);
+      // The new consumer gets its partitions when the session of the old one has ended.
+      for (;;) await readUntilItGivesUp(new Consumer({ ...settings, groupId, retries: 5, sessionTimeout: 10000 }));
     },
   };
 }

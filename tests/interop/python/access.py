@@ -85,6 +85,20 @@ class ConfluentWithoutOidc(Confluent):
             self.settings = settings | {"error_cb": report}
 
 
+def keep_refreshing_metadata():
+    """kafka-python 3 never refreshes its metadata again after an error that is no KafkaError, such as a connection's reset."""
+    from kafka.cluster import ClusterMetadata
+    from kafka.errors import KafkaConnectionError
+    refresh = ClusterMetadata.refresh_metadata
+
+    async def refresh_or_retry(self, node_id=None):
+        try:
+            await refresh(self, node_id)
+        except OSError as error:
+            raise KafkaConnectionError(error) from error
+    ClusterMetadata.refresh_metadata = refresh_or_retry
+
+
 class KafkaPython:
     def __init__(self):
         import kafka
@@ -93,6 +107,7 @@ class KafkaPython:
             from kafka.oauth.abstract import AbstractTokenProvider
         else:
             from kafka.net.sasl.oauth import AbstractTokenProvider
+            keep_refreshing_metadata()
 
         # settings of python
         class Tokens(AbstractTokenProvider):
