@@ -97,6 +97,15 @@ def grow(site, services):
     site.await_balance()
 
 
+def step_during_fault(title, services):
+    """A service that fails keeps the end of its log, because the later faults would push those lines out of the report."""
+    going = [service for service in services if not service.problem]
+    step(title, services)
+    for service in going:
+        if service.problem:
+            service.problem = title, f"{service.problem[1]}\n{service.said()}\n--- at the end of the trial:"
+
+
 def go_through(site, services, steps, victims):
     faults = {KILLS: site.killed, STOPS: site.stopped, CUTS: site.cut_off, UPGRADE: site.upgraded}
     results = {service.title: dict.fromkeys((*STEPS, RECORDS), NOT_RUN) for service in services}
@@ -107,7 +116,7 @@ def go_through(site, services, steps, victims):
         for node in site.nodes[:victims] if title != GROWTH else []:
             with faults[title](node):
                 site.away = title, node
-                step(title, services)
+                step_during_fault(title, services)
             site.away = NOBODY_AWAY
             site.await_balance()
         if title == UPGRADE:
