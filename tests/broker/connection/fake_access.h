@@ -24,8 +24,8 @@ struct FakeAccess final : FakeAuthView, AccessApi, MeshApi {
     return fail(Errc::unauthenticated, std::string(kLoginFailed));
   }
   std::optional<Login> log_in_by_certificate(std::span<const std::string>, std::string_view) override { return {}; }
-  bool lacks_key(std::string_view) const override { return false; }
-  void await_key(std::string, UniqueFunction<void()>) override {}
+  bool lacks_key(std::string_view) const override { return lacks_keys; }
+  void await_key(std::string, UniqueFunction<void()> then) override { key_waits.push_back(std::move(then)); }
   Result<void> refresh_issuer(const Caller&, const std::string&) override { return {}; }
   Result<void> note_registry_denial(const Caller&, const std::string&, std::string_view, std::string_view) override {
     return {};
@@ -59,6 +59,9 @@ struct FakeAccess final : FakeAuthView, AccessApi, MeshApi {
   void rotate(const CallerPtr&, bool, Done done) override { done({}); }
   void catch_up(Done done) override { done({}); }
   Millis certificate_lifetime() const override { return std::chrono::hours(24); }
+
+  bool lacks_keys = false;
+  std::vector<UniqueFunction<void()>> key_waits;
 };
 
 }  // namespace sluice::broker

@@ -113,6 +113,19 @@ TEST_F(PlatformServerTest, AClientOnAnotherMachineGetsNoTokenInPlaintext) {
   }
 }
 
+TEST_F(PlatformServerTest, InAClusterAnUnknownCredentialWaitsForTheNewestKeys) {
+  network_.make_local();
+  views_.in_cluster = broker_.fake_access.lacks_keys = true;
+  const auto client = connect();
+  client->send("GET /v1/kv/a?stale HTTP/1.1\r\nAuthorization: Bearer slu_new\r\n\r\n");
+  run(1s);
+  EXPECT_EQ(client->got(), "");
+  ASSERT_EQ(broker_.fake_access.key_waits.size(), 1U);
+  std::exchange(broker_.fake_access.key_waits, {}).front()();
+  run(1s);
+  EXPECT_TRUE(client->got().starts_with("HTTP/1.1 404 ")) << client->got();
+}
+
 TEST_F(PlatformServerTest, OnlyTheCurrentIndexWaitsAndOnlyAChangeOfItsResponseEndsThat) {
   views_.put("a/x", "1");
   for (const char* other : {"0", "1", "99", "-1"})
