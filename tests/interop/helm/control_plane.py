@@ -51,7 +51,8 @@ class ControlPlane:
     def start_controllers(self):
         flags = ("--kubeconfig=kubeconfig", "--leader-elect=false", "--secure-port=0")
         self.launch(kubernetes() / "kube-controller-manager", *flags, f"--controllers={CONTROLLERS}", "--flex-volume-plugin-dir=plugins")
-        self.launch(kubernetes() / "kube-scheduler", *flags)
+        # The scheduler can miss that a pod's claim was bound. By default, it looks at that pod again only after 5 minutes.
+        self.launch(kubernetes() / "kube-scheduler", *flags, "--pod-max-in-unschedulable-pods-duration=5s")
 
     def is_ready(self):
         for process in self.processes:

@@ -100,4 +100,5 @@ class Machines:
                     yield f"{endpoint['addresses'][0]} {' '.join(names)} {outside}\n"
 
     def said(self):
-        return self.failure + "".join(f"--- {pod.name} said:\n{pod.log()[-1200:]}" for pod in self.history[-6:])
+        waiting = "".join(f"--- {name} has no machine: {pod['status']}\n" for name, pod in self.api.items("pods").items() if "nodeName" not in pod["spec"])
+        return self.failure + waiting + "".join(f"--- {pod.name} said:\n{pod.log()[-1200:]}" for pod in self.history[-6:])
