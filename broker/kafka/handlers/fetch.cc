@@ -81,6 +81,10 @@ kafka::FetchResponse to_reply(const FetchPlan& plan, Isolation isolation, std::v
   FetchSessions::Reply reply = call.fetch_sessions()->reply(plan, call.now());
   response.error_code = reply.error();
   response.session_id = reply.session_id();
+  // Older versions have no room for the leader's address, and kafka-python fails on a leader that it does not know.
+  constexpr std::int16_t kFirstVersionWithAddresses = 16;
+  // With a hint, the client would not ask for the metadata that it needs.
+  const bool names_leaders = call.version() >= kFirstVersionWithAddresses && !needs_metadata;
   LeaderHints hints(call);
   const TopicRef* last_topic = nullptr;
   for (std::size_t nth = 0; nth < results.size(); ++nth) {
@@ -90,9 +94,8 @@ kafka::FetchResponse to_reply(const FetchPlan& plan, Isolation isolation, std::v
     if (isolation == Isolation::read_committed) entry.aborted_transactions = aborted_among(results[nth]);
     fill_in(entry, std::move(results[nth]), call);
     if (!reply.lists(entry)) continue;
-    if (entry.error_code != ErrorCode::none && !needs_metadata) {  // with a hint, the client would ask for none
+    if (entry.error_code != ErrorCode::none && names_leaders)
       entry.current_leader = hints.hint(*part.topic, entry.partition_index, entry.error_code);
-    }
     if (last_topic == nullptr || !same_topic(*part.topic, *last_topic)) {
       last_topic = part.topic.get();
       kafka::FetchTopicResponse& topic = response.responses.emplace_back();

@@ -360,16 +360,16 @@ TEST_F(DataHandlers, FetchOfZstdByAnOldClient) {
   EXPECT_EQ(records_of(reply.responses[0].partitions[0]), as_text(zstd)) << "it may know more than its version says";
 }
 
-TEST_F(DataHandlers, FetchErrorsNameTheLeader) {
+TEST_F(DataHandlers, FetchErrorsNameTheLeaderOnlyWithItsAddress) {
   broker_.add_node(2, "broker-2.test", 9093);
   const TopicInfo topic = broker_.add_topic("orders", 1, 2);
-  for (const std::int16_t version : {11, 12, 16}) {
+  for (const std::int16_t version : {11, 12, 15, 16}) {
     FetchPartResult result;
     result.error = Error{Errc::not_leader, ""};
     const auto response = fetched(version, fetch_of("orders", topic.id), std::move(result));
     const auto& entry = response.responses.at(0).partitions.at(0);
     EXPECT_EQ(entry.error_code, ErrorCode::not_leader_or_follower);
-    EXPECT_EQ(entry.current_leader.leader_id, NodeId(version >= 12 ? 2 : -1));
+    EXPECT_EQ(entry.current_leader.leader_id, NodeId(version >= 16 ? 2 : -1));
     EXPECT_EQ(response.node_endpoints.size(), version >= 16 ? 1U : 0U);
   }
 }
