@@ -86,6 +86,7 @@ void Agent::add_variables(std::map<std::string, std::string>& variables) const {
 
 void Agent::program_started() {
   is_up_ = was_up_ = owes_reload_ = false;
+  plane_->forward_again();
   health_.emplace(notes_, plan_, identity_, *plane_);
 }
 

@@ -158,17 +158,24 @@ void DataPlane::admit(bool admits) {
   if (std::exchange(admits_, admits) != admits && xds_) xds_->admit(admits);
 }
 
+/// A caller that has not heard of the drain can still use an idle connection. So Envoy turns calls away once it is idle,
+/// and only a finding after that shows that no call will reach the program.
 bool DataPlane::has_finished(Calls calls) {
-  // One finding may lie between two calls on a connection that is about to close.
+  // One finding may lie between two calls that the program makes.
   constexpr int kEnoughFindings = 2;
-  if (envoy_ && envoy_->is_ready()) {
-    if (!idle_.record().passes()) idle_findings_ = 0;
-    if (!idle_.step(std::bind_front(probe_idle_envoy, options_.paths.admin_socket, calls)) ||
-        !idle_.record().passes() || ++idle_findings_ < kEnoughFindings)
+  if (envoy_ && envoy_->is_ready() && xds_) {
+    if (!idle_.record().passes() || !xds_->turns_away()) idle_findings_ = 0;
+    if (!idle_.step(std::bind_front(probe_idle_envoy, options_.paths.admin_socket, calls)) || !idle_.record().passes())
       return false;
+    xds_->turn_away(true);
+    if (++idle_findings_ < kEnoughFindings) return false;
   }
   stop_counting();
   return true;
+}
+
+void DataPlane::forward_again() {
+  if (xds_) xds_->turn_away(false);
 }
 
 }  // namespace sluice::agent

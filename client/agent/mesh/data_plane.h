@@ -34,6 +34,8 @@ class DataPlane {
   void admit(bool admits);
   /// Call it after each step() until it is true. It begins anew then.
   bool has_finished(Calls calls);
+  /// Lets calls reach the program again after has_finished().
+  void forward_again();
   void stop_counting() { idle_.reset(); }
 
  private:

@@ -34,6 +34,8 @@ class AdsStream {
   const Names& wanted(Kind kind) const { return of(kind).wanted; }
   /// Whether the peer has accepted a response of this kind, and the last such response had these names.
   bool has_accepted(Kind kind, const Names& names) const;
+  /// Whether the peer has answered each response of this kind.
+  bool has_answered(Kind kind) const { return of(kind).unanswered.empty(); }
   /// Tells about a kind whose last verdict is a rejection. Empty = there is none.
   std::string rejection() const;
 

@@ -121,7 +121,7 @@ std::optional<Proto> Configuration::find_grpc_listener(std::string_view name) co
 }
 
 std::optional<Proto> Configuration::find_routes(const std::string& name, Library library) const {
-  if (name == kInbound) return inbound_routes(options.mode, callers);
+  if (name == kInbound) return turns_away ? closed_inbound_routes(callers) : inbound_routes(options.mode, callers);
   const auto service = service_in(Kind::routes, name);
   const auto found = service ? destinations.find(*service) : destinations.end();
   if (found == destinations.end()) return std::nullopt;

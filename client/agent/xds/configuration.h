@@ -27,7 +27,8 @@ class Configuration final : public ResourceSource {
   const Options options;
   std::map<std::string, Destination> destinations;  ///< by the service's name in lower case
   std::vector<MeshCaller> callers;
-  bool admits = false;  ///< Envoy has the inbound listener
+  bool admits = false;      ///< Envoy has the inbound listener
+  bool turns_away = false;  ///< calls on its open connections don't reach the program either
 
  private:
   std::optional<Proto> find_cluster(const std::string& name, Library library) const;

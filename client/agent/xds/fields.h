@@ -166,8 +166,9 @@ inline constexpr char kMessage[] = "envoy.config.route.v3.RouteConfiguration";
 inline constexpr Field kName = 1, kVirtualHosts = 2;
 }  // namespace route_configuration
 namespace virtual_host {  // VirtualHost
-inline constexpr Field kName = 1, kDomains = 2, kRoutes = 3, kRequestHeadersToAdd = 7, kResponseHeadersToRemove = 11,
-                       kRequestHeadersToRemove = 13, kTypedPerFilterConfig = 15, kRetryPolicy = 16;
+inline constexpr Field kName = 1, kDomains = 2, kRoutes = 3, kRequestHeadersToAdd = 7, kResponseHeadersToAdd = 10,
+                       kResponseHeadersToRemove = 11, kRequestHeadersToRemove = 13, kTypedPerFilterConfig = 15,
+                       kRetryPolicy = 16;
 }
 namespace route {  // Route
 inline constexpr Field kMatch = 1, kRoute = 2, kDirectResponse = 7, kNonForwardingAction = 18;

@@ -28,6 +28,8 @@ std::string routes_name(std::string_view service);
 Proto grpc_routes(std::string_view service, const Destination& destination, const ServicePolicy& policy);
 Proto envoy_routes(std::string_view service, const Destination& destination);
 Proto inbound_routes(Mode mode, const std::vector<MeshCaller>& callers);
+/// They answer each call as if the program were gone, so that the caller's Envoy repeats it at another instance.
+Proto closed_inbound_routes(const std::vector<MeshCaller>& callers);
 Proto metrics_routes();
 /// The configuration of the RBAC filter. An empty list admits nobody.
 Proto admit_only(const std::vector<MeshCaller>& callers);

@@ -77,11 +77,20 @@ Proto forward_to_program() {
   return forward_to(kProgramCluster).message(route_action::kRetryPolicy, unsent);
 }
 
-Proto refusing_host(const std::string& why) {
+Proto answering_route(std::uint32_t status, const std::string& why) {
   const Proto answer = Proto()
-                           .number(direct_response::kStatus, 403)
+                           .number(direct_response::kStatus, status)
                            .message(direct_response::kBody, Proto().text(data_source::kInlineString, why + "\n"));
-  return any_host().message(virtual_host::kRoutes, route_of(any_path(), route::kDirectResponse, answer));
+  return route_of(any_path(), route::kDirectResponse, answer);
+}
+
+Proto refusing_host(const std::string& why) {
+  return any_host().message(virtual_host::kRoutes, answering_route(403, why));
+}
+
+Proto host_for(const std::vector<MeshCaller>& callers) {
+  return any_host().any_entry(virtual_host::kTypedPerFilterConfig, kRbacFilter, rbac_per_route::kMessage,
+                              Proto().message(rbac_per_route::kRbac, admit_only(callers)));
 }
 
 /// gRPC sends calls only to connected instances, so it needs no rule for a failed connect.
@@ -124,9 +133,14 @@ Proto admit_only(const std::vector<MeshCaller>& callers) {
   return Proto().message(rbac_filter::kRules, rules);
 }
 
+Proto closed_inbound_routes(const std::vector<MeshCaller>& callers) {
+  return routes_of(kInbound, host_for(callers)
+                                 .message(virtual_host::kResponseHeadersToAdd, set_header(kUnreachedHeader, "1"))
+                                 .message(virtual_host::kRoutes, answering_route(503, "This instance stops.")));
+}
+
 Proto inbound_routes(Mode mode, const std::vector<MeshCaller>& callers) {
-  Proto host = any_host().any_entry(virtual_host::kTypedPerFilterConfig, kRbacFilter, rbac_per_route::kMessage,
-                                    Proto().message(rbac_per_route::kRbac, admit_only(callers)));
+  Proto host = host_for(callers);
   if (mode == Mode::grpc)
     return routes_of(kInbound,
                      host.message(virtual_host::kRoutes, route_of(any_path(), route::kNonForwardingAction, {})));

@@ -61,6 +61,13 @@ class RunningServer final : public XdsServer {
   void admit(bool open) override {
     if (admits_.exchange(open) != open) own_state_changed_();
   }
+  void turn_away(bool turns_away) override {
+    if (turns_away_.exchange(turns_away) != turns_away) own_state_changed_();
+  }
+  bool turns_away() const override {
+    const std::lock_guard lock(mutex_);
+    return verdict_.turns_away;
+  }
   bool accepted() const override {
     const std::lock_guard lock(mutex_);
     return verdict_.accepted;
@@ -72,7 +79,7 @@ class RunningServer final : public XdsServer {
 
  private:
   struct Verdict {
-    bool accepted = false;
+    bool accepted = false, turns_away = false;
     std::string rejection;
     friend bool operator==(const Verdict&, const Verdict&) = default;
   };
@@ -87,6 +94,7 @@ class RunningServer final : public XdsServer {
 
   void take_own_state() {
     configuration_.admits = admits_;
+    configuration_.turns_away = turns_away_;
     if (configuration_.options.program_port != 0)
       configuration_.callers = identity_.callers(configuration_.options.service);
     outdate();
@@ -109,8 +117,9 @@ class RunningServer final : public XdsServer {
   void turn() {
     follow_wanted_services();
     endpoint_.respond();
-    Verdict now;
+    Verdict now{.turns_away = configuration_.turns_away};
     for (const AdsStream* stream : endpoint_.streams()) {
+      now.turns_away = now.turns_away && stream->has_answered(Kind::routes);
       now.accepted = now.accepted || configuration_.is_complete_at(*stream);
       if (const std::string what = stream->rejection(); !what.empty()) now.rejection = visible(rejection_line(what));
     }
@@ -141,7 +150,7 @@ class RunningServer final : public XdsServer {
   const std::shared_ptr<broker::EventLoop> loop_ =
       std::make_shared<broker::EventLoop>(broker::EventLoopOptions{.spin = {}});
   const std::function<void()> own_state_changed_ = loop_signal(loop_, [this] { take_own_state(); });
-  std::atomic<bool> admits_ = false;
+  std::atomic<bool> admits_ = false, turns_away_ = false;
   mutable std::mutex mutex_;
   Verdict verdict_;  ///< under mutex_
 

@@ -20,7 +20,7 @@ class XdsServer {
   /// These run on the server's thread, and must not block. Each may be empty.
   struct Events {
     std::function<void(const std::string&)> note;  ///< a line for the log: a rejection, a missing right, plaintext
-    std::function<void()> changed;                 ///< accepted() or rejection() has changed
+    std::function<void()> changed;                 ///< accepted(), rejection() or turns_away() has changed
   };
 
   /// The socket listens when this returns. `identity` must have the service if `options.program_port` is set.
@@ -29,6 +29,10 @@ class XdsServer {
 
   /// Opens or closes Envoy's port for callers. It is closed at the start, and accepted() does not depend on it.
   virtual void admit(bool open) = 0;
+  /// Makes Envoy send new calls back to their callers, or stop that. A closed port still has its open connections.
+  virtual void turn_away(bool turns_away) = 0;
+  /// Whether Envoy has confirmed that it turns calls away.
+  virtual bool turns_away() const = 0;
   /// Whether a connected peer has accepted a whole configuration. It is false again when that peer is gone.
   /// A gRPC program with a port must have accepted the list of its callers.
   virtual bool accepted() const = 0;

@@ -57,6 +57,17 @@ class AgentWithEnvoy(site.EnvoyTest, AgentTest):
                 answerer()
             server.start().until(lambda server=server: answerer() == server.id, "gets calls again")
 
+    def test_a_call_on_an_idle_connection_does_not_reach_a_program_that_stops(self):
+        script = """trap 'echo ends; sleep 1; kill -9 $!' TERM; "$@" & wait"""
+        servers = [self.program("pay", "http", LOCAL, peer=["sh", "-c", script, "-", self.python, mesh_peer.__file__]).await_up() for _ in range(2)]
+        call, pool = self.caller(), self.enterContext(ThreadPoolExecutor(9))
+        self.node.kill()  # so the caller hears of no drain
+        for server in servers:
+            server.until(lambda server=server: call() == f"ok {server.id} shop", "has a connection from the caller")
+        pool.submit(servers[0].stop)
+        says(servers[0], "ends")
+        self.assertEqual(list(pool.map(call, ["- 2000"] * 8)), [f"ok {servers[1].id} shop"] * 8)
+
     def test_it_recovers_from_the_loss_of_envoy_and_of_its_directory(self):
         server, call = self.abrupt_server(), self.caller()
         os.kill(next(pid for pid, name in server.processes().items() if name == "envoy"), signal.SIGKILL)
