@@ -117,7 +117,8 @@ class RunningServer final : public XdsServer {
   void turn() {
     follow_wanted_services();
     endpoint_.respond();
-    Verdict now{.turns_away = configuration_.turns_away};
+    Verdict now;
+    now.turns_away = configuration_.turns_away;
     for (const AdsStream* stream : endpoint_.streams()) {
       now.turns_away = now.turns_away && stream->has_answered(Kind::routes);
       now.accepted = now.accepted || configuration_.is_complete_at(*stream);
