@@ -21,10 +21,10 @@ class Tools:
         self.settings.write_text(properties(java_settings(Login("", "SCRAM-SHA-512", "anna", self.secret, str(site.ca)))))
         self.nodes = itertools.cycle(site.hosts)
 
-    def command(self, tool, words):
-        name = next(node.name for node in self.nodes if node.running)
+    def command(self, tool, words, asked=()):
+        asked = asked or [next(node for node in self.nodes if node.running)]
         return ["java", *LIGHT_JVM, "-Dorg.slf4j.simpleLogger.defaultLogLevel=error", "-cp", self.class_path, tool,
-                "--bootstrap-server", f"{name}:9092", "--command-config", self.settings, *words.split()]
+                "--bootstrap-server", ",".join(f"{node.name}:9092" for node in asked), "--command-config", self.settings, *words.split()]
 
     def run(self, tool, words):
         return output(self.command(tool, words))
@@ -109,8 +109,9 @@ def verifiable(tools):
     tools.run(TOPICS, "--create --topic v --partitions 8")
     dead = next(node for node in site.nodes if not node.running)
     other = next(node for node in site.nodes if node.running)
+    # The second node can die before the consumer has its first metadata, so the consumer needs further addresses.
     commands = (tools.command(PRODUCER, f"--topic v --max-messages {RECORDS} --throughput 200 --repeating-keys 64"),
-                tools.command(CONSUMER, "--topic v --group-id v --verbose"))
+                tools.command(CONSUMER, "--topic v --group-id v --verbose", asked=site.nodes))
     with open(site.directory / "consumed", "w") as consumed, open(site.directory / "verifiable.log", "w") as log:
         producer = broker.spawn(list(map(str, commands[0])), log)
         consumer = subprocess.Popen(["setpriv", "--pdeathsig=KILL", *commands[1]], stdout=consumed, stderr=log)
