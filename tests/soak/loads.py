@@ -37,6 +37,11 @@ class Load:
         """After the last step: whether all writes have their outcome."""
         return True
 
+    def keep_records(self):
+        """Turns retention off, because it would delete the oldest records while `check_restored` reads them."""
+        for topic in self.topics:
+            self.site.must("topic", "set", topic, "retention.ms=-1", "--yes", user="operator")
+
     def check_restored(self):
         for topic, reader in self.topics.items():
             reader.check_stored(dict(map(place_and_number, self.site.must("consume", topic, "--format", PLACES).splitlines())))
