@@ -20,10 +20,11 @@ class Received:
     """A record's place is its partition and offset. A reader may get a record again, but never a number in two places.
 
     With `once` it may not get anything again, and with `lossy` it may miss records.
+    With `stride` the numbers of a partition rise by that much, so a gap shows at once, while the nodes still have its records.
     """
 
-    def __init__(self, name, sent, once=False, lossy=False, ordered=True):
-        self.name, self.sent, self.once, self.lossy, self.ordered = name, sent, once, lossy, ordered
+    def __init__(self, name, sent, once=False, lossy=False, ordered=True, stride=None):
+        self.name, self.sent, self.once, self.lossy, self.ordered, self.stride = name, sent, once, lossy, ordered, stride
         self.places, self.numbers, self.newest, self.confirmed = {}, {}, {}, set()
         self.lock = threading.Lock()
 
@@ -42,6 +43,7 @@ class Received:
             partition, offset = place
             last = self.newest.get(partition, (-1, -1))
             assert not self.ordered or (offset > last[0] and number > last[1]), f"{self.name} has {number} at {place}, after {last[1]} at {last[0]}"
+            assert not self.stride or number <= last[1] + self.stride, f"{self.name} has a gap between {last[1]} at {last[0]} and {number} at {place}"
             self.newest[partition] = offset, number
 
     def missing(self):

@@ -20,7 +20,7 @@ class KafkaRecords(Load):
         super().__init__(clients)
         self.site.must("topic", "create", "soak.kafka", "--partitions", PARTITIONS)
         self.sent, self.producer = Sent(), Producer(self.site.kafka_settings() | {"enable.idempotence": True})
-        self.reader = self.add_reader(Received("Kafka's group", self.sent), "soak.kafka")
+        self.reader = self.add_reader(Received("Kafka's group", self.sent, stride=PARTITIONS), "soak.kafka")
         clients.in_background(self.name, self.consume)
 
     def delivered(self, error, message):
@@ -53,9 +53,10 @@ class Transactions(Load):
     def __init__(self, clients):
         super().__init__(clients)
         self.site.must("topic", "create", "soak.copies", "--partitions", PARTITIONS)
-        self.reader = self.add_reader(Received("the reader of transactions", clients.loads[KafkaRecords].sent), "soak.copies")
+        self.reader = self.add_reader(Received("the reader of transactions", clients.loads[KafkaRecords].sent, stride=PARTITIONS), "soak.copies")
         self.follow_topic(self.reader, "soak.copies")
         self.numbers, self.commits, self.seen = itertools.count(), 0, 0
+        self.unread = [0] * PARTITIONS  # the first offsets that no consumer has returned
         clients.in_background(self.name, self.keep_copying)
 
     def step(self):
@@ -78,6 +79,10 @@ class Transactions(Load):
 
     def copy(self, producer, consumer):
         messages = [message for message in consumer.consume(2000, 1) if not message.error()]
+        for message in messages:
+            partition, offset = message.partition(), message.offset()
+            assert offset <= self.unread[partition], f"the copier's consumer has skipped from {self.unread[partition]} to {offset} in partition {partition}"
+            self.unread[partition] = max(self.unread[partition], offset + 1)
         ends = {message.partition(): message.offset() + 1 for message in messages}
         while messages:
             producer.begin_transaction()
