@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "broker/core/access/login.h"
+#include "protocol/base/clock.h"
 
 namespace sluice::broker {
 
@@ -19,6 +20,7 @@ struct Caller {
   std::string address = {};                   ///< of the client
   std::string client_id = {};                 ///< the name that the client gives itself
   std::weak_ptr<const void> connection = {};  ///< expires when the client's connection ends
+  SteadyTime connected_at = {};               ///< known only for Kafka's clients
   bool only_plans = false;                    ///< it asks the console's API for a plan, so its denials are not recorded
 
   /// The address without its port. `10.0.0.7:51234` and `[::ffff:10.0.0.7]:51234` are both 10.0.0.7.
@@ -35,16 +37,17 @@ using CallerPtr = std::shared_ptr<const Caller>;
 /// Returns the caller of a request with this client id. That is
 /// `current`, unless the connection's client id has changed. It keeps the login.
 inline CallerPtr caller_named(CallerPtr current, std::string_view client_id, const std::string& address,
-                              const std::shared_ptr<const void>& connection) {
+                              const std::shared_ptr<const void>& connection, SteadyTime connected_at = {}) {
   client_id = client_id.substr(0, Caller::kMostClientIdBytes);
   if (current && current->client_id == client_id) return current;
   return std::make_shared<const Caller>(
-      Caller{current ? current->login : Login(), address, std::string(client_id), connection});
+      Caller{current ? current->login : Login(), address, std::string(client_id), connection, connected_at});
 }
 
 /// Returns the same client with another login.
 inline CallerPtr caller_as(const Caller& caller, Login login) {
-  return std::make_shared<const Caller>(Caller{std::move(login), caller.address, caller.client_id, caller.connection});
+  return std::make_shared<const Caller>(
+      Caller{std::move(login), caller.address, caller.client_id, caller.connection, caller.connected_at});
 }
 
 }  // namespace sluice::broker

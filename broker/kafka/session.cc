@@ -139,7 +139,8 @@ void KafkaSession::start_frame(SharedBytes frame) {
   const Result<kafka::Request> request = kafka::parse_request(frame);
   if (!request) return Connection::refuse(name_of(frame) + ": " + request.error().message);
   const kafka::RequestHeader& header = request->header;
-  caller_ = caller_named(std::move(caller_), header.client_id.value_or(std::string_view()), peer(), while_open());
+  caller_ = caller_named(std::move(caller_), header.client_id.value_or(std::string_view()), peer(), while_open(),
+                         connected_at_);
   if (!admitted_ && !admits(header.api_key)) return;
   if (header.api_key == kafka::ApiKey::metadata) has_outdated_nodes_ = false;
   // After an error, the requests behind this one would overtake it.

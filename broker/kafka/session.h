@@ -136,6 +136,7 @@ class KafkaSession final : public Connection, public ReplySink, private Connecti
   std::shared_ptr<KafkaSession> shared() { return std::static_pointer_cast<KafkaSession>(shared_from_this()); }
 
   const std::shared_ptr<const CallContext> context_;
+  const SteadyTime connected_at_ = context_->clock.steady();
   CallerPtr caller_;  ///< of the last request
   std::deque<Slot> slots_;
   std::uint64_t first_sequence_ = 0;  // of slots_.front()

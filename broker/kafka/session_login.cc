@@ -148,7 +148,7 @@ void KafkaSession::secured() {
   if (!login) return;
   if (const auto placed = take_place(place_claim_of(access().view(), *login)); !placed)
     return Connection::refuse(placed.error().message);
-  caller_ = caller_named(nullptr, {}, peer(), while_open());
+  caller_ = caller_named(nullptr, {}, peer(), while_open(), connected_at_);
   take_login(std::move(*login));
 }
 

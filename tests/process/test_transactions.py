@@ -56,6 +56,20 @@ class Records(TransactionTest):
         self.assertEqual([second.send(b"b"), second.end(COMMIT), late.send(b"x"), late.send(b"x", 1)], [0, 0, 47, 47])
         self.assertEqual((self.fetch()["stable"], self.fetch()["end"]), (4, 4))
 
+    def test_a_late_end_of_version_1_leaves_the_next_transaction_alone(self):
+        writer = Writer(self.node, version=1)
+        for decision, value in ((ABORT, b"a"), (COMMIT, b"b")):
+            abandoned, own = self.connect(), self.connect()
+            for client in (abandoned, own):
+                client.ask(tx.DESCRIBE, [writer.name])
+            self.assertEqual([writer.add(0), writer.send(value), writer.end(decision)], [[0], 0, 0])
+            self.assertEqual(tx.parts(own.ask(tx.ADD_PARTITIONS, writer.name, *writer.identity, [("t", [0])]))[0]["error"], 0)
+            self.assertEqual(writer.send(value.upper()), 0)
+            self.assertEqual(abandoned.ask(tx.END[1], writer.name, *writer.identity, decision)["error"], 51)
+            self.assertEqual(own.ask(tx.END[1], writer.name, *writer.identity, not decision)["error"], 0)
+            wait_until(lambda: describe(self.node, writer.name)["state"].startswith("Complete"), "the markers are applied")
+        self.assertEqual(committed(self.node), [b"A", b"b"])
+
     def test_batches_wait_behind_the_one_that_is_verified(self):
         writer, client = Writer(self.node), self.connect()
         client.send(b"".join(frame_of(*writer.request(b"v", sequence)) for sequence in range(20)))

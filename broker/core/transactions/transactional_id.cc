@@ -21,6 +21,7 @@ TransactionalId::TransactionalId(std::string name, TransactionRow row, Transacti
     : name_(std::move(name)), row_(std::move(row)), host_(host), options_(options) {
   const Millis age(host_.wall_ms() - row_.start_ms);
   times_out_at_ = host_.now() + row_.timeout - std::clamp(age, Millis(0), row_.timeout);
+  heard_on_.begin(host_.now());
   if (is_ending(row_.state)) send_markers();
 }
 
@@ -88,7 +89,8 @@ void TransactionalId::init(Init request, Identified done) {
   });
 }
 
-void TransactionalId::add(ProducerIdentity writer, std::span<const PartitionId> partitions, Confirmed done) {
+void TransactionalId::add(ProducerIdentity writer, std::span<const PartitionId> partitions, Confirmed done,
+                          const std::weak_ptr<const void>& connection) {
   if (is_owner(writer) && !is_ending(row_.state)) {
     std::set<PartitionId> added;
     for (const PartitionId& partition : partitions)
@@ -102,6 +104,7 @@ void TransactionalId::add(ProducerIdentity writer, std::span<const PartitionId> 
       row_.partitions.merge(added);
       unsaved_ = true;
     }
+    heard_on_.note(connection);
   }
   verify(writer, partitions, std::move(done));
 }
@@ -133,6 +136,11 @@ void TransactionalId::end(const End& request, Identified done) {
   // With v2 a writer may not know whether its first batch has begun a transaction. The new epoch fences that batch.
   if (!open && (!raises || request.decision == Decision::commit))
     return answer(std::move(done), fail(refusal(Errc::invalid_transaction_state, "has no open transaction")));
+  // A client that still waits on this connection asks again, and a late request has nobody behind it.
+  if (!raises && heard_on_.may_be_late(request.connection, request.connected_at)) {
+    heard_on_.note(request.connection);
+    return done(fail(refusal(Errc::concurrent_transactions, "has a transaction from another connection; retry")));
+  }
 
   // A late request of the previous epoch must neither wipe out this outcome, nor take it for its own.
   raises ? raise_epoch() : row_.previous.reset();
@@ -196,6 +204,7 @@ void TransactionalId::begin() {
   row_.number = std::max(row_.number, std::int64_t{host_.leader_epoch().value} << 32) + 1;
   times_out_at_ = host_.now() + row_.timeout;
   reconnect_by_ = kNever;
+  heard_on_.begin(host_.now());
 }
 
 void TransactionalId::raise_epoch() {

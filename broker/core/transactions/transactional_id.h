@@ -23,6 +23,7 @@
 
 #include "broker/core/transactions/transaction_options.h"
 #include "broker/core/transactions/transaction_row.h"
+#include "broker/core/transactions/writer_connections.h"
 #include "protocol/base/unique_function.h"
 
 namespace sluice::broker {
@@ -69,6 +70,8 @@ class TransactionalId {
     TransactionVersion version{};
     Decision decision{};
     std::optional<ProducerId> unused = {};  ///< needed with v2 at kLastWriterEpoch
+    std::weak_ptr<const void> connection = {};
+    SteadyTime connected_at = {};
   };
   void end(const End& request, Identified done);
   void abort(Done done);
@@ -80,7 +83,9 @@ class TransactionalId {
   };
   using Confirmed = UniqueFunction<void(Result<Membership>)>;
   /// Begins a transaction if none is open. Errors: also limit_reached.
-  void add(ProducerIdentity writer, std::span<const PartitionId> partitions, Confirmed done);
+  /// `connection` is the writer's own, if the request has come on it.
+  void add(ProducerIdentity writer, std::span<const PartitionId> partitions, Confirmed done,
+           const std::weak_ptr<const void>& connection = {});
   void verify(ProducerIdentity writer, std::span<const PartitionId> partitions, Confirmed done);
 
   /// on_time() has nothing to do before this time.
@@ -136,7 +141,8 @@ class TransactionalId {
   UniqueFunction<void(Result<bool>)> after_markers_;
   SteadyTime answer_by_ = kNever;  ///< for after_markers_
 
-  std::weak_ptr<const void> connection_;
+  WriterConnections heard_on_;
+  std::weak_ptr<const void> connection_;  ///< of attach()
   SteadyTime reconnect_by_ = kNever;
 };
 

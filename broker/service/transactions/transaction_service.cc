@@ -217,19 +217,20 @@ void TransactionService::init(const CallerPtr& caller, InitTransactions request,
   });
 }
 
-void TransactionService::add(TransactionWriter writer, std::vector<PartitionId> partitions,
+void TransactionService::add(const CallerPtr& caller, TransactionWriter writer, std::vector<PartitionId> partitions,
                              UniqueFunction<void(Result<void>)> done) {
   TransactionalId::Confirmed added = [done =
                                           std::move(done)](const Result<TransactionalId::Membership>& outcome) mutable {
     outcome ? done({}) : done(fail(outcome.error()));
   };
   ask_id(std::move(writer.id), std::move(added),
-         [producer = writer.producer, partitions = std::move(partitions)](TransactionalId& id, auto then) {
-           id.add(producer, partitions, std::move(then));
+         [caller, producer = writer.producer, partitions = std::move(partitions)](TransactionalId& id, auto then) {
+           id.add(producer, partitions, std::move(then), caller->connection);
          });
 }
 
-void TransactionService::add_partitions(const CallerPtr&, TransactionWriter writer, std::vector<TransactionPart> parts,
+void TransactionService::add_partitions(const CallerPtr& caller, TransactionWriter writer,
+                                        std::vector<TransactionPart> parts,
                                         UniqueFunction<void(std::vector<Result<void>>)> done) {
   std::vector<PartitionId> partitions;
   std::vector<Result<void>> refusals;
@@ -248,26 +249,27 @@ void TransactionService::add_partitions(const CallerPtr&, TransactionWriter writ
   if (partitions.size() < parts.size())
     return context_.defer(
         [refusals = std::move(refusals), done = std::move(done)]() mutable { done(std::move(refusals)); });
-  add(std::move(writer), std::move(partitions),
+  add(caller, std::move(writer), std::move(partitions),
       [count = parts.size(), done = std::move(done)](const Result<void>& added) mutable {
         done(outcome_of_all(count, added));
       });
 }
 
-void TransactionService::add_positions(const CallerPtr&, TransactionWriter writer, std::string group,
+void TransactionService::add_positions(const CallerPtr& caller, TransactionWriter writer, std::string group,
                                        UniqueFunction<void(Result<void>)> done) {
   if (!is_utf8(group))
     return refuse_transaction_call(context_, std::move(done), {Errc::invalid_group, "a group's name is UTF-8 text"});
-  add(std::move(writer), {PartitionId{*coordinator_topic_id(kGroupsTopic), coordinator_partition(group)}},
+  add(caller, std::move(writer), {PartitionId{*coordinator_topic_id(kGroupsTopic), coordinator_partition(group)}},
       std::move(done));
 }
 
-void TransactionService::end(const CallerPtr&, TransactionWriter writer, Decision decision,
+void TransactionService::end(const CallerPtr& caller, TransactionWriter writer, Decision decision,
                              UniqueFunction<void(Result<ProducerIdentity>)> done) {
   const bool needs_id = writer.version == TransactionVersion::v2 && writer.producer.epoch >= kLastWriterEpoch;
-  auto ask = [this, writer = std::move(writer), decision](std::optional<ProducerId> unused,
-                                                          TransactionalId::Identified answer) {
-    const TransactionalId::End asked{writer.producer, writer.version, decision, unused};
+  auto ask = [this, caller, writer = std::move(writer), decision](std::optional<ProducerId> unused,
+                                                                  TransactionalId::Identified answer) {
+    const TransactionalId::End asked{writer.producer, writer.version,     decision,
+                                     unused,          caller->connection, caller->connected_at};
     ask_id(writer.id, std::move(answer), [asked](TransactionalId& id, auto then) { id.end(asked, std::move(then)); });
   };
   if (needs_id) return with_unused_id(std::move(done), std::move(ask));

@@ -39,11 +39,11 @@ class TransactionService final : public TransactionApi {
                          UniqueFunction<void(std::vector<Result<void>>)> done) override;
   void init(const CallerPtr& caller, InitTransactions request,
             UniqueFunction<void(Result<ProducerIdentity>)> done) override;
-  void add_partitions(const CallerPtr&, TransactionWriter writer, std::vector<TransactionPart> parts,
+  void add_partitions(const CallerPtr& caller, TransactionWriter writer, std::vector<TransactionPart> parts,
                       UniqueFunction<void(std::vector<Result<void>>)> done) override;
-  void add_positions(const CallerPtr&, TransactionWriter writer, std::string group,
+  void add_positions(const CallerPtr& caller, TransactionWriter writer, std::string group,
                      UniqueFunction<void(Result<void>)> done) override;
-  void end(const CallerPtr&, TransactionWriter writer, Decision decision,
+  void end(const CallerPtr& caller, TransactionWriter writer, Decision decision,
            UniqueFunction<void(Result<ProducerIdentity>)> done) override;
   void attach(const CallerPtr& caller, TransactionWriter writer, UniqueFunction<void(Result<void>)> done) override;
   void abort(const CallerPtr&, std::string id, UniqueFunction<void(Result<void>)> done) override;
@@ -61,7 +61,8 @@ class TransactionService final : public TransactionApi {
   /// Calls `work(producer id, done)` with an id that nobody has had.
   template <class Work>
   void with_unused_id(UniqueFunction<void(Result<ProducerIdentity>)> done, Work work);
-  void add(TransactionWriter writer, std::vector<PartitionId> partitions, UniqueFunction<void(Result<void>)> done);
+  void add(const CallerPtr& caller, TransactionWriter writer, std::vector<PartitionId> partitions,
+           UniqueFunction<void(Result<void>)> done);
   using Descriptions = std::vector<TransactionDescription>;
   void describe_rest(std::vector<std::string> ids, Descriptions described, UniqueFunction<void(Descriptions)> done);
 

@@ -37,7 +37,7 @@ class Producer {
   void write_position(const Done& done);
   void end(Decision decision, TransactionVersion version, const Done& done);
 
-  /// Whether a late request could still pass for one of the next transaction. No broker can tell them apart (KAFKA-17754).
+  /// Whether a late request could still pass for one of the next transaction (KAFKA-17754). All of them have one connection here.
   bool needs_new_epoch() const { return needs_new_epoch_; }
 
  private:

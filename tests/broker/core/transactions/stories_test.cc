@@ -4,6 +4,7 @@
 //   init [ID:EPOCH]                  add | verify ID:EPOCH PARTITION...      commit | abort ID:EPOCH v1 | v2
 //   attach ID:EPOCH | disconnect     operator                                first-epoch EPOCH
 //   hold | release rows | markers    fail (the row under way)                wait MS | failover
+//   on NAME (the next requests come on this connection, which opens when it is first named)
 //
 // Transactions time out after 60 s. The nth unused producer id is n. A number reads LEADER EPOCH.COUNT.
 #include <fmt/format.h>
@@ -12,6 +13,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <set>
 #include <sstream>
 
@@ -53,6 +55,8 @@ class Story final : public TransactionHost {
       fail_over();
     else if (verb == "first-epoch")
       options_.first_epoch = static_cast<std::int16_t>(std::stoi(object));
+    else if (verb == "on")
+      used_ = &opened_.try_emplace(object, std::make_shared<SteadyTime>(now_)).first->second;
     else if (verb == "disconnect")
       connection_.reset();
     else
@@ -81,12 +85,12 @@ class Story final : public TransactionHost {
     if (verb == "attach") return id_->attach(*writer, connection_ = std::make_shared<int>(), answer);
     if (std::string version; (verb == "commit" || verb == "abort") && rest >> version)
       return id_->end({*writer, version == "v1" ? TransactionVersion::v1 : TransactionVersion::v2,
-                       verb == "commit" ? Decision::commit : Decision::abort, unused},
+                       verb == "commit" ? Decision::commit : Decision::abort, unused, *used_, **used_},
                       answer);
     std::vector<PartitionId> partitions;
     for (std::string name; rest >> name;)
       partitions.push_back({TopicId{{7}}, PartitionIndex(std::stoi(name.substr(1)))});
-    if (verb == "add") return id_->add(*writer, partitions, answer);
+    if (verb == "add") return id_->add(*writer, partitions, answer, *used_);
     ASSERT_EQ(verb, "verify");
     id_->verify(*writer, partitions, answer);
   }
@@ -159,6 +163,8 @@ class Story final : public TransactionHost {
   UniqueFunction<void(Result<void>)> row_written_;
   UniqueFunction<void()> markers_applied_;
   std::shared_ptr<int> connection_;
+  std::map<std::string, std::shared_ptr<SteadyTime>> opened_{{"first", std::make_shared<SteadyTime>(0)}};
+  const std::shared_ptr<SteadyTime>* used_ = &opened_.at("first");
   std::optional<TransactionalId> id_;
 };
 
