@@ -6,11 +6,13 @@ import statistics
 
 MOST_GROWTH = 0.05
 MIB = 1 << 20
+PART = ", of which "  # such a figure only explains another one
 
 
 def of_process(name, pid):
     status = pathlib.Path(f"/proc/{pid}/status").read_text()
-    return {f"{name}: MiB of memory": int(re.search(r"VmRSS:\s+(\d+) kB", status)[1]) / 1024,
+    total, mapped = (int(re.search(rf"{field}:\s+(\d+) kB", status)[1]) / 1024 for field in ("VmRSS", "RssFile"))
+    return {f"{name}: MiB of memory": total, f"{name}{PART}mapped files": mapped,
             f"{name}: descriptors": len(list(pathlib.Path(f"/proc/{pid}/fd").iterdir()))}
 
 
@@ -34,7 +36,7 @@ class Growth:
     def course(self, name):
         """The medians of all sixths tell a leak from a cache that fills."""
         values, step = self.samples[name], max(len(self.samples[name]) // 6, 1)
-        return " ".join(f"{statistics.median(values[at:at + step]):.0f}" for at in range(0, len(values) - step + 1, step))
+        return " ".join(f"{statistics.median(values[at:at + step]):.1f}" for at in range(0, len(values) - step + 1, step))
 
     def too_much(self):
-        return [name for name, (early, late) in self.ends().items() if late >= early * (1 + MOST_GROWTH)]
+        return [name for name, (early, late) in self.ends().items() if PART not in name and late >= early * (1 + MOST_GROWTH)]

@@ -61,7 +61,7 @@ class Resources(unittest.TestCase):
     def test_five_percent_are_too_much_and_a_peak_is_not(self):
         growth = Growth()
         for nth in range(60):
-            growth.add({"leaks": 100 + nth / 9, "creeps": 100 + nth / 20, "peaks": 200 if nth % 10 == 9 else 100})
+            growth.add({"leaks": 100 + nth / 9, "creeps": 100 + nth / 20, "creeps, of which a part": 1 + nth, "peaks": 200 if nth % 10 == 9 else 100})
         self.assertEqual(growth.too_much(), ["leaks"])
 
 
