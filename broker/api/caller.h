@@ -21,6 +21,7 @@ struct Caller {
   std::string client_id = {};                 ///< the name that the client gives itself
   std::weak_ptr<const void> connection = {};  ///< expires when the client's connection ends
   SteadyTime connected_at = {};               ///< known only for Kafka's clients
+  SteadyTime added_offsets_at = {};           ///< the arrival of the connection's last AddOffsetsToTxn
   bool only_plans = false;                    ///< it asks the console's API for a plan, so its denials are not recorded
 
   /// The address without its port. `10.0.0.7:51234` and `[::ffff:10.0.0.7]:51234` are both 10.0.0.7.
@@ -42,6 +43,12 @@ inline CallerPtr caller_named(CallerPtr current, std::string_view client_id, con
   if (current && current->client_id == client_id) return current;
   return std::make_shared<const Caller>(
       Caller{current ? current->login : Login(), address, std::string(client_id), connection, connected_at});
+}
+
+/// Returns the same client after an AddOffsetsToTxn. It sends its positions only when it has the answer.
+inline CallerPtr caller_adding_offsets(Caller caller, SteadyTime now) {
+  caller.added_offsets_at = now;
+  return std::make_shared<const Caller>(std::move(caller));
 }
 
 /// Returns the same client with another login.

@@ -143,6 +143,7 @@ void KafkaSession::start_frame(SharedBytes frame) {
                          connected_at_);
   if (!admitted_ && !admits(header.api_key)) return;
   if (header.api_key == kafka::ApiKey::metadata) has_outdated_nodes_ = false;
+  if (header.api_key == kafka::ApiKey::add_offsets_to_txn) caller_ = caller_adding_offsets(*caller_, clock().steady());
   // After an error, the requests behind this one would overtake it.
   if (has_outdated_nodes_ && header.api_key == kafka::ApiKey::produce) {
     drain();

@@ -194,6 +194,38 @@ class Positions(TransactionTest):
         newer = Writer(self.node)
         self.assertEqual([writer.position(7), newer.position(9), newer.end(ABORT), self.position()], [47, 0, 0, 5])
 
+    def send_position(self, client, writer, offset):
+        return tx.parts(client.ask(tx.POSITIONS[1], "w", "g", *writer.identity, -1, "", None, [("t", [(0, offset, -1, "")])]))[0]["error"]
+
+    def add_offsets(self, writer):
+        self.assertEqual(ask(self.node, tx.ADD_OFFSETS, "w", *writer.identity, "g")["error"], 0)
+
+    def test_a_late_position_of_version_1_stays_out_of_the_next_transaction(self):
+        writer = Writer(self.node, version=1)
+        for repeats, first in ((True, 10), (False, 20)):
+            abandoned = self.connect()
+            self.add_offsets(writer)
+            self.assertEqual([self.send_position(abandoned, writer, first), writer.end(COMMIT)], [0, 0])
+            self.add_offsets(writer)  # the request of this transaction, with `first + 1`, is stuck
+            if repeats:
+                self.assertEqual(writer.position(first + 1), 0)
+            self.assertEqual(writer.end(COMMIT if repeats else ABORT), 0)
+            self.add_offsets(writer)
+            if repeats:
+                self.assertEqual(writer.position(first + 2), 0)
+            self.assertEqual([self.send_position(abandoned, writer, first + 1), writer.end(COMMIT)], [14, 0])
+            self.assertEqual(self.position(), first + 2 if repeats else first)
+
+    def test_a_writer_of_version_1_repeats_its_positions_at_most_once(self):
+        writer, client = Writer(self.node, version=1), self.connect()
+        for decision in (COMMIT, ABORT, ABORT):
+            self.assertEqual(client.ask(tx.ADD_OFFSETS, "w", *writer.identity, "g")["error"], 0)
+            self.assertEqual([self.send_position(client, writer, 5), writer.end(decision)], [0, 0])
+        for errors in ([14, 0], [0]):
+            self.add_offsets(writer)
+            self.assertEqual([self.send_position(client, writer, 6) for _ in errors], errors)
+            self.assertEqual([writer.end(COMMIT), self.position()], [0, 6])
+
     def test_transactions_end_on_a_full_disk(self):
         if shutil.disk_usage(self.scratch).free >= 1 << 40:
             self.skipTest("this disk has more free space than the setting can demand")

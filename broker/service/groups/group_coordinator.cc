@@ -65,6 +65,7 @@ GroupCoordinator::GroupCoordinator(GroupsOfShard& shard, Replica& replica, const
       raft_group_(replica.group()),
       records_(partition.latest),
       writer_(shard.context, replica, partition.state.id()),
+      senders_(partition.state.end_offset() == Offset(0) ? SteadyTime::min() : shard.context.clock.steady()),
       losses_(std::make_shared<GroupLosses>(shard.context,
                                             [this](const std::string& group, std::optional<std::string> value) {
                                               store_losses(group, std::move(value));

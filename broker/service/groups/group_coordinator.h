@@ -20,6 +20,7 @@
 #include "broker/core/groups/classic_group.h"
 #include "broker/core/groups/consumer_group.h"
 #include "broker/core/groups/member_history.h"
+#include "broker/core/groups/position_senders.h"
 #include "broker/core/partition/latest_records.h"
 #include "broker/group/replica.h"
 #include "broker/service/groups/group_lags.h"
@@ -67,8 +68,10 @@ class GroupCoordinator final : private GroupHost {
   void beat(const std::string& group, ConsumerBeat request, UniqueFunction<void(ConsumerBeatReply)> done);
   void commit(const CommitRequest& request, UniqueFunction<void(CommitReply)> done, std::string_view client_id = {},
               const ConnectionWatch& connection = {});
-  void commit_in_transaction(const CommitRequest& request, Verification verified,
+  void commit_in_transaction(const Caller& caller, const CommitRequest& request, Verification verified,
                              UniqueFunction<void(CommitReply)> done);
+  /// A transaction with this partition is being aborted.
+  void note_abort(ProducerId writer);
   OffsetsReply offsets(const OffsetsRequest& request);
   std::vector<ListedGroup> list() const;
   /// The topics for which lags() needs the ranges.
@@ -197,6 +200,8 @@ class GroupCoordinator final : private GroupHost {
                        std::optional<RowWriter::Within> transaction = std::nullopt);
   /// The keys of the group's positions in open transactions, including those that are being written.
   std::set<std::string, std::less<>> unstable_keys(std::string_view group) const;
+  /// Whether the writer's open transaction has these positions already, so that even a late request does no harm.
+  bool repeats_pending(const CommitRequest& request) const;
   PendingCommits pending_commits(std::string_view group) const;
   void mark_unstable(const OffsetsRequest& request, OffsetsReply& reply) const;
   bool has_expired(const OffsetKey& key, const LatestRecord& record, std::int64_t now_ms);
@@ -208,6 +213,7 @@ class GroupCoordinator final : private GroupHost {
   const RaftGroupId raft_group_;  ///< its replica may be destroyed a step before this object
   const std::shared_ptr<const LatestRecords> records_;
   RowWriter writer_;
+  PositionSenders senders_;
   Groups groups_;
   MemberHistory history_;
   const std::shared_ptr<GroupLosses> losses_;

@@ -8,8 +8,14 @@
 
 namespace sluice::broker {
 
-void GroupCoordinator::commit_in_transaction(const CommitRequest& request, Verification verified,
+void GroupCoordinator::commit_in_transaction(const Caller& caller, const CommitRequest& request, Verification verified,
                                              UniqueFunction<void(CommitReply)> done) {
+  const TransactionWriter& writer = *request.transaction;
+  const SteadyTime sent_after = std::max(caller.connected_at, caller.added_offsets_at);
+  if (writer.version == TransactionVersion::v1 &&
+      !senders_.admit(writer.producer.id, caller.connection, sent_after, shard_.context.clock.steady()) &&
+      !repeats_pending(request))
+    return done({Error{Errc::not_ready, "the positions may be those of an earlier transaction; retry"}, {}});
   const bool names_member = request.generation >= 0 || !request.name.member.empty() || request.name.instance;
   if (auto refusal = names_member ? may_commit(request) : std::nullopt;
       refusal && refusal->code != Errc::rebalance_in_progress) {
@@ -20,8 +26,24 @@ void GroupCoordinator::commit_in_transaction(const CommitRequest& request, Verif
   }
   note_self_assigned(request, {});
   check_for_losses(request);
-  write_positions(request, std::move(done), RowWriter::Within{request.transaction->producer, verified});
+  write_positions(request, std::move(done), RowWriter::Within{writer.producer, verified});
 }
+
+bool GroupCoordinator::repeats_pending(const CommitRequest& request) const {
+  const auto being_written = writer_.transactional_keys();
+  return std::ranges::all_of(request.parts, [&](const CommitPart& part) {
+    if (!topic_with(part.topic, part.partition)) return true;
+    const std::string key = offset_key(request.group, part.topic, part.partition);
+    const auto rows = records_->pending().find(key);
+    if (rows == records_->pending().end() || being_written.contains(key)) return false;
+    const PendingRows::Row& newest = rows->second.back();
+    const auto pending = decode_offset(newest.value, newest.headers);
+    return newest.producer == request.transaction->producer.id && pending && pending->offset == part.offset &&
+           pending->metadata == part.metadata;
+  });
+}
+
+void GroupCoordinator::note_abort(ProducerId writer) { senders_.note_abort(writer, shard_.context.clock.steady()); }
 
 std::set<std::string, std::less<>> GroupCoordinator::unstable_keys(std::string_view group) const {
   const std::string prefix = offset_prefix(group);

@@ -284,7 +284,7 @@ void GroupService::commit_verified(const CallerPtr& caller, CommitRequest reques
       group,
       [caller, verified, request = std::move(request)](GroupCoordinator& there,
                                                        UniqueFunction<void(CommitReply)> answer) mutable {
-        if (request.transaction) return there.commit_in_transaction(request, verified, std::move(answer));
+        if (request.transaction) return there.commit_in_transaction(*caller, request, verified, std::move(answer));
         there.commit(request, std::move(answer), caller->client_id, ConnectionWatch(caller->connection));
       },
       std::move(done));

@@ -8,6 +8,7 @@
 #include "broker/core/topics/coordinator_topics.h"
 #include "broker/service/cluster/leaders.h"
 #include "broker/service/cluster/on_shard.h"
+#include "broker/service/groups/group_service.h"
 #include "broker/service/records/verification.h"
 #include "broker/shard/shard.h"
 
@@ -93,6 +94,14 @@ class MarkerDelivery : public std::enable_shared_from_this<MarkerDelivery> {
   Millis pause_ = kFirstMarkerPause;
 };
 
+/// A coordinator that begins later trusts no older connection anyway.
+void tell_groups_of_abort(ServiceContext& context, ProducerId writer, const std::vector<PartitionId>& partitions) {
+  for (const PartitionId& partition : partitions)
+    if (partition.topic == *coordinator_topic_id(kGroupsTopic))
+      if (const auto coordinator = context.service<GroupService>().coordinator(partition.index))
+        (*coordinator)->note_abort(writer);
+}
+
 void write_markers(ServiceContext& context, const pb::Question::Markers& question, QuestionHandlers::Reply done) {
   const auto marker = parse_marker(as_bytes(question.batch()));
   const auto partitions = load_partitions(question);
@@ -107,6 +116,7 @@ void write_markers(ServiceContext& context, const pb::Question::Markers& questio
   Replica& replica = *context.shard->replica(RaftGroupId(question.group()));
   // Before its barrier, a leader may not know that a partition is in memory.
   if (!replica.ready()) return writing->done(refusing_answer({Errc::not_ready, "the leader is starting"}));
+  if (marker->decision == Decision::abort) tell_groups_of_abort(context, marker->producer, *partitions);
   for (std::uint32_t nth = 0; nth < partitions->size(); ++nth)
     replica.append_marker((*partitions)[nth], *marker, [writing, nth](const Result<void>& written) {
       if (!written) writing->answer.add_lacking(nth);

@@ -88,10 +88,13 @@ class NodeLife {
   /// The start offset of a partition. A partition that is gone has no records, so its start is after all offsets.
   std::int64_t start_now(const PartitionId& id);
 
+  /// What the nodes' steady clocks show when the scheduler begins.
+  static constexpr Nanos kSteadyStart = std::chrono::seconds(100);
+
  private:
   struct ShardThread {
     ShardThread(SimScheduler& scheduler, OwnerId owner, SimStore& store, std::uint64_t seed)
-        : clock(scheduler, owner, {.steady_start = Nanos(std::chrono::seconds(100))}),
+        : clock(scheduler, owner, {.steady_start = kSteadyStart}),
           random(seed),
           disk_random(seed + 1),
           disk(store, clock, disk_random) {}

@@ -80,6 +80,7 @@ void Wire::attempt(const std::shared_ptr<Pending>& pending, const std::string& l
     if (pending->attempts != number) return;
     ++pending->attempts;
     const bool lost = random_.one_in(40), again = lost || (error && may_be_retried(error->code));
+    if (lost || (error && error->code == Errc::timed_out)) pending->call.line->open.reset();
     log_debug("---- {} us, {}: {}{}", now().count() / 1000, pending->call.what, error ? error->message : "done",
               lost ? " (the answer is lost)" : "");
     const Nanos pause =
@@ -93,11 +94,23 @@ void Wire::attempt(const std::shared_ptr<Pending>& pending, const std::string& l
   NodeLife* const leader = leader_of(call.to, call.manner);
   if (leader == nullptr) return give_up();
   if (call.manner == Manner::rough && random_.one_in(10)) {
-    send_late(call.to, [pending](ShardServices& api) { pending->deliver(api, [](const auto&, const auto&) {}); });
+    send_late(call.to, [pending, abandoned = connection_of(*call.line)](ShardServices& api) {
+      pending->call.line->arriving = abandoned;
+      pending->deliver(api, [](const auto&, const auto&) {});
+    });
+    call.line->open.reset();
     if (random_.one_in(3)) return give_up();
   }
   scheduler_.schedule_after(kPatience, 0, give_up);
+  call.line->arriving = connection_of(*call.line);
   pending->deliver(any_shard(*leader), answered);
+}
+
+CallerPtr Wire::connection_of(Line& line) const {
+  if (!line.open)
+    line.open = std::make_shared<const Caller>(
+        Caller{.connection = std::make_shared<int>(), .connected_at = now() + NodeLife::kSteadyStart});
+  return line.open;
 }
 
 void Wire::send_late(const Address& to, std::function<void(ShardServices&)> send) {

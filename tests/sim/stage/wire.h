@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "broker/api/caller.h"
 #include "tests/sim/node/node_life.h"
 
 namespace sluice::broker::sim {
@@ -35,10 +36,16 @@ enum class Manner : std::uint8_t {
   orderly,  ///< only answers get lost
   current,  ///< the same, and no request goes to an older leader than an earlier request. Leader epochs give readers that
 };
+/// A client's connections to one coordinator. It opens a new one whenever it gives up on a request.
+struct Line {
+  CallerPtr open;      ///< nullptr: the next request opens one
+  CallerPtr arriving;  ///< of the request that is being delivered
+};
 struct Call {
   std::string what;
   Address to = {};
   Manner manner = Manner::orderly;
+  std::shared_ptr<Line> line = std::make_shared<Line>();
 };
 
 template <class Value>
@@ -97,6 +104,7 @@ class Wire {
     std::uint64_t attempts = 0;  ///< that have ended
   };
   void attempt(const std::shared_ptr<Pending>& pending, const std::string& last_error = {});
+  CallerPtr connection_of(Line& line) const;
 
   SimScheduler& scheduler_;
   Random& random_;

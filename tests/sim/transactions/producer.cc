@@ -121,7 +121,6 @@ void Producer::begin(TransactionVersion version, Manner manner) {
   transaction_ = scene_.history.begin(author());
   writer_.version = version;
   manner_ = manner;
-  needs_new_epoch_ = manner == Manner::rough;
   added_.clear();
 }
 
@@ -130,10 +129,11 @@ void Producer::add(const Address& address, const Done& done, const Step& then) {
   added_.push_back(address);
   if (writer_.version == TransactionVersion::v2) return then();
   scene_.wire.call<void>(
-      {text(fmt::format("adding {}", address.topic)), coordinator_of(writer_.id), manner_},
-      [address, writer = writer_](ShardServices& api, const Done& reply) {
-        if (address.topic == kGroupsTopic) return api.transactions().add_positions(kSomebody, writer, writer.id, reply);
-        api.transactions().add_partitions(kSomebody, writer, {{std::string(address.topic), address.partition}},
+      {text(fmt::format("adding {}", address.topic)), coordinator_of(writer_.id), manner_, to_coordinator_},
+      [address, writer = writer_, line = to_coordinator_](ShardServices& api, const Done& reply) {
+        if (address.topic == kGroupsTopic)
+          return api.transactions().add_positions(line->arriving, writer, writer.id, reply);
+        api.transactions().add_partitions(line->arriving, writer, {{std::string(address.topic), address.partition}},
                                           [reply](const std::vector<Result<void>>& added) { reply(added.front()); });
       },
       [=](const Result<void>& added) { added ? then() : done(added); });
@@ -160,20 +160,23 @@ void Producer::write_position(const Done& done) {
   const Address& of = kAddresses[kLedger];
   const CommitPart part{std::string(of.topic), of.partition, Offset(0), LeaderEpoch(-1), std::to_string(transaction_)};
   const CommitRequest request{.group = writer_.id, .name = {}, .parts = {part}, .transaction = writer_};
-  const auto arrivals = std::make_shared<int>(0);
-  const auto send = [request, arrivals](ShardServices& api, const Done& reply) {
-    ++*arrivals;
-    api.groups().commit(kSomebody, request, [reply](const CommitReply& answer) {
+  const auto send = [request, line = to_group_](ShardServices& api, const Done& reply) {
+    api.groups().commit(line->arriving, request, [reply](const CommitReply& answer) {
       const std::optional<Error>& error = answer.error ? answer.error : answer.errors.front();
       reply(error ? Result<void>(fail(*error)) : Result<void>());
     });
   };
-  const auto answered = [=, this](const Result<void>& written) {
-    needs_new_epoch_ |= *arrivals > 1;  // a position has no sequence
-    done(written);
-  };
   add(positions_of(writer_.id), done, [=, this] {
-    scene_.wire.call<void>({text("writing a position"), positions_of(writer_.id), manner_}, send, answered);
+    const auto answered = [this, done, stuck = std::exchange(stuck_position_, {})](const Result<void>& written) {
+      NodeLife* const leader = scene_.wire.leader_of(positions_of(writer_.id), Manner::rough);
+      if (stuck && leader != nullptr) stuck(scene_.wire.any_shard(*leader));
+      done(written);
+    };
+    if (to_group_->open && scene_.random.one_in(3))
+      stuck_position_ = [request, abandoned = std::exchange(to_group_->open, nullptr)](ShardServices& api) {
+        api.groups().commit(abandoned, request, [](const CommitReply&) {});
+      };
+    scene_.wire.call<void>({text("writing a position"), positions_of(writer_.id), manner_, to_group_}, send, answered);
   });
 }
 
@@ -184,10 +187,10 @@ void Producer::end(Decision decision, TransactionVersion version, const Done& do
   needs_new_epoch_ |= std::exchange(writer_.version, version) != version;
   const auto arrivals = std::make_shared<int>(0);
   scene_.wire.call<ProducerIdentity>(
-      {text(commits ? "committing" : "aborting"), coordinator_of(writer_.id), manner_},
-      [=, writer = writer_](ShardServices& api, const auto& reply) {
+      {text(commits ? "committing" : "aborting"), coordinator_of(writer_.id), manner_, to_coordinator_},
+      [=, writer = writer_, line = to_coordinator_](ShardServices& api, const auto& reply) {
         ++*arrivals;
-        api.transactions().end(kSomebody, writer, decision, reply);
+        api.transactions().end(line->arriving, writer, decision, reply);
       },
       [=, this](Result<ProducerIdentity> next) {
         if (!next && commits && *arrivals == 1) scene_.history.refused(transaction_);

@@ -4,6 +4,8 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -37,7 +39,7 @@ class Producer {
   void write_position(const Done& done);
   void end(Decision decision, TransactionVersion version, const Done& done);
 
-  /// Whether a late request could still pass for one of the next transaction (KAFKA-17754). All of them have one connection here.
+  /// After a batch that it has given up, or a change of the version, a client asks for a new epoch (KIP-360).
   bool needs_new_epoch() const { return needs_new_epoch_; }
 
  private:
@@ -61,6 +63,9 @@ class Producer {
   TransactionNumber transaction_ = 0;
   Manner manner_ = Manner::orderly;
   std::vector<Address> added_;
+  const std::shared_ptr<Line> to_coordinator_ = std::make_shared<Line>(), to_group_ = std::make_shared<Line>();
+  /// A copy of the last position's request. It arrives at the worst time, right behind the next position.
+  std::function<void(ShardServices&)> stuck_position_;
   bool needs_new_epoch_ = false;
 };
 
