@@ -144,6 +144,12 @@ void KafkaSession::start_frame(SharedBytes frame) {
   if (!admitted_ && !admits(header.api_key)) return;
   if (header.api_key == kafka::ApiKey::metadata) has_outdated_nodes_ = false;
   if (header.api_key == kafka::ApiKey::add_offsets_to_txn) caller_ = caller_adding_offsets(*caller_, clock().steady());
+  // Such a request is that of KafkaJS. It never repeats an EndTxn, so none is late, and it would not survive a refusal.
+  if (header.api_key == kafka::ApiKey::end_txn && header.api_version == 1 && software_.empty()) {
+    Caller renewed = *caller_;
+    renewed.connected_at = clock().steady();
+    caller_ = std::make_shared<const Caller>(std::move(renewed));
+  }
   // After an error, the requests behind this one would overtake it.
   if (has_outdated_nodes_ && header.api_key == kafka::ApiKey::produce) {
     drain();

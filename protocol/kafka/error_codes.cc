@@ -205,6 +205,8 @@ ErrorCode transactional_commit_error(Errc code, std::int16_t version) {
     case Errc::invalid_transaction_state: return ErrorCode::invalid_txn_state;
     case Errc::unknown_transaction: return ErrorCode::invalid_producer_id_mapping;
     case Errc::concurrent_transactions: return ErrorCode::concurrent_transactions;
+    // KafkaJS, which has version 1, asks again only on 3. The other clients of the first versions do so, too.
+    case Errc::busy: return version <= 1 ? ErrorCode::unknown_topic_or_partition : group_error(code);
     default: return group_error(code);
   }
 }

@@ -70,6 +70,16 @@ class Records(TransactionTest):
             wait_until(lambda: describe(self.node, writer.name)["state"].startswith("Complete"), "the markers are applied")
         self.assertEqual(committed(self.node), [b"A", b"b"])
 
+    def test_the_requests_of_kafkajs_get_no_error_that_it_cannot_retry(self):
+        ask(self.node, "FindCoordinator v0", "g")
+        writer, client = Writer(self.node, version=1), self.connect()
+        end, positions = (26, 1, False, *tx.END[1][3:]), (28, 1, False, "s s q h [s [i q s]]", tx.POSITIONS[1][4])
+        client.ask(tx.DESCRIBE, [writer.name])
+        for offset, errors in ((1, [0]), (2, [3, 0])):
+            self.assertEqual(ask(self.node, tx.ADD_OFFSETS, "w", *writer.identity, "g")["error"], 0)
+            self.assertEqual([tx.parts(client.ask(positions, "w", "g", *writer.identity, [("t", [(0, offset, "")])]))[0]["error"] for _ in errors], errors)
+            self.assertEqual(client.ask(end, "w", *writer.identity, ABORT)["error"], 0)
+
     def test_batches_wait_behind_the_one_that_is_verified(self):
         writer, client = Writer(self.node), self.connect()
         client.send(b"".join(frame_of(*writer.request(b"v", sequence)) for sequence in range(20)))

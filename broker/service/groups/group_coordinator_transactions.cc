@@ -15,7 +15,7 @@ void GroupCoordinator::commit_in_transaction(const Caller& caller, const CommitR
   if (writer.version == TransactionVersion::v1 &&
       !senders_.admit(writer.producer.id, caller.connection, sent_after, shard_.context.clock.steady()) &&
       !repeats_pending(request))
-    return done({Error{Errc::not_ready, "the positions may be those of an earlier transaction; retry"}, {}});
+    return done({Error{Errc::busy, "the positions may be those of an earlier transaction; retry"}, {}});
   const bool names_member = request.generation >= 0 || !request.name.member.empty() || request.name.instance;
   if (auto refusal = names_member ? may_commit(request) : std::nullopt;
       refusal && refusal->code != Errc::rebalance_in_progress) {

@@ -122,6 +122,7 @@ TEST(ErrorCodes, OfTransactionsChangeWithTheVersion) {
       {ApiKey::end_txn, Errc::leadership_lost, 16, 0, 16},
       {ApiKey::txn_offset_commit, Errc::not_in_transaction, 48, 4, 120},
       {ApiKey::txn_offset_commit, Errc::not_verified, 14, 0, 14},
+      {ApiKey::txn_offset_commit, Errc::busy, 3, 2, 14},
       {ApiKey::txn_offset_commit, Errc::producer_fenced, 47, 0, 47},
       {ApiKey::txn_offset_commit, Errc::stale_member_epoch, 22, 0, 22},
       {ApiKey::offset_fetch, Errc::unstable_position, 88, 0, 88},
