@@ -79,6 +79,9 @@ class Records(TransactionTest):
             self.assertEqual(ask(self.node, tx.ADD_OFFSETS, "w", *writer.identity, "g")["error"], 0)
             self.assertEqual([tx.parts(client.ask(positions, "w", "g", *writer.identity, [("t", [(0, offset, "")])]))[0]["error"] for _ in errors], errors)
             self.assertEqual(client.ask(end, "w", *writer.identity, ABORT)["error"], 0)
+        client.send(frame_of((18, 3, True, "s s", ""), "librdkafka", "2.0.2"))  # ApiVersions
+        client.reply()
+        self.assertEqual([writer.add(0), client.ask(end, "w", *writer.identity, ABORT)["error"]], [[0], 51])
 
     def test_batches_wait_behind_the_one_that_is_verified(self):
         writer, client = Writer(self.node), self.connect()
